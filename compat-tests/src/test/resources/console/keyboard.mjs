@@ -489,6 +489,13 @@ export const VIEWS = {
     await keyboard.page.getByRole('button', { name: 'Menu', expanded: false }).waitFor()
     await keyboard.page.setViewportSize(size)
   },
+  async 'search old clients'(keyboard) {
+    await keyboard.open('Old clients')
+    await keyboard.expectText('Old clients are unknown for broker 3: it runs Apache Kafka')
+    await keyboard.expectText('The list is truncated for broker 2')
+    await keyboard.fill('Search clients', 'telegraf')
+    await keyboard.expectTotal('≥ 1 client')
+  },
   async 'search settings'(keyboard) {
     await keyboard.open('Settings', 'Broker settings')
     await keyboard.enter('Broker 1')

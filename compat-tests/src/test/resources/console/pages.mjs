@@ -39,7 +39,8 @@ const PAGES = [
   'balancer',
   'quorum',
   'client-metrics',
-  'client-metrics/values'
+  'client-metrics/values',
+  'old-clients'
 ]
 
 const step = (name, action) => {

@@ -464,6 +464,23 @@ export function cluster() {
         })),
         observers: []
       }),
+      'old-clients': parameters => ({
+        ...paginate(
+          [MARKUP, 'telegraf'].map((clientId, i) => ({
+            clientId,
+            user: 'User:alice',
+            address: `192.0.2.${i + 1}`,
+            requests: ['FETCH v3', 'LIST_OFFSETS v0'],
+            lastSeen: Date.now(),
+            brokers: [1, 2]
+          })),
+          each => each.clientId,
+          parameters
+        ),
+        missing: [{ broker: 3, reason: 'runs Apache Kafka or an earlier Odradek' }],
+        truncated: [2],
+        partial: true
+      }),
       'client-metrics/values': parameters =>
         paginate(
           [

@@ -20,6 +20,7 @@ import dev.odradek.broker.node.MembershipPart;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeParts;
+import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.RemoteTier;
@@ -278,6 +279,10 @@ final class BrokerServer {
                                             STORED_LISTENERS_MS));
         }
         return applied.thenRun(listeners::endStartup);
+    }
+
+    BrokerMeters meters() {
+        return replication.meters();
     }
 
     PartitionLookup lookup() {

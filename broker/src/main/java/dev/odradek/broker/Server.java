@@ -166,7 +166,10 @@ final class Server {
             broker.registerWith(console);
             serveRegistry(broker.registry());
         }
-        var legacy = new LegacyPart(node, broker == null ? null : broker.lookup());
+        var legacy =
+                broker == null
+                        ? new LegacyPart(node, null, null)
+                        : new LegacyPart(node, broker.lookup(), broker.meters());
         var dispatch =
                 new DispatchPart(
                         node, channels, config.get(OwnSettings.LEGACY_REQUESTS) ? legacy : null);

@@ -40,7 +40,9 @@ public enum PrivateTag {
     /// DescribeLogDirs and DescribeQuorum: the version and the problems of a node, for the console.
     NODE_REPORT(0x4F54),
     /// Fetch: lets a leader send records before the follower has acknowledged earlier ones.
-    PIPELINE(0x4F55);
+    PIPELINE(0x4F55),
+    /// DescribeLogDirs: the clients that send legacy request versions, for the console.
+    OLD_CLIENTS(0x4F56);
 
     private final int number;
 

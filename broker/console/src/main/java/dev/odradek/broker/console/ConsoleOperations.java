@@ -10,6 +10,7 @@ import dev.odradek.broker.console.api.ClusterApi;
 import dev.odradek.broker.console.api.ConfigsApi;
 import dev.odradek.broker.console.api.ConsoleOperation;
 import dev.odradek.broker.console.api.GroupsApi;
+import dev.odradek.broker.console.api.OldClientsApi;
 import dev.odradek.broker.console.api.OverviewApi;
 import dev.odradek.broker.console.api.QuotasApi;
 import dev.odradek.broker.console.api.RecordDeletionApi;
@@ -124,6 +125,7 @@ public final class ConsoleOperations {
                         new SubjectsApi(subjects).operations(),
                         configs.operations(),
                         new ClientValuesApi(node, permissions).operations(),
+                        new OldClientsApi(permissions, usage).operations(),
                         new UsersApi(requests, random).operations(),
                         new AclsApi(node, permissions, requests).operations(),
                         new QuotasApi(requests).operations(),

@@ -1,13 +1,13 @@
 package dev.odradek.broker.partition;
 
 import dev.odradek.base.logging.RateLimitedLog;
-import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.MessageConfig;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.CodecUnavailableException;
 import dev.odradek.wire.record.BatchValidator;
@@ -35,11 +35,6 @@ public final class BatchAppender {
     /// one call.
     private final ThreadLocal<BatchValidator> validators;
 
-    /// The time and memory used to rebuild batches.
-    private final Histogram conversionMs;
-
-    private final Histogram conversionBytes;
-
     private final RateLimitedLog unavailableCodecs = RateLimitedLog.once(log);
 
     /// The outcome of an append.
@@ -63,8 +58,6 @@ public final class BatchAppender {
     public BatchAppender(Clock clock, ByteBufAllocator allocator, BooleanSupplier recordsChecked) {
         this.clock = clock;
         this.recordsChecked = recordsChecked;
-        this.conversionMs = Histogram.striped(clock, 1);
-        this.conversionBytes = Histogram.striped(clock, 1);
         this.validators = ThreadLocal.withInitial(() -> new BatchValidator(allocator));
     }
 
@@ -131,8 +124,13 @@ public final class BatchAppender {
             }
             case ValidationOutcome.Accepted accepted -> {
                 if (accepted.rebuilt()) {
-                    conversionMs.record(Math.round((validatedNanos - startedNanos) / 1e6));
-                    conversionBytes.record(accepted.records().readableBytes());
+                    partition
+                            .meters()
+                            .broker()
+                            .recordConversion(
+                                    ApiKey.PRODUCE,
+                                    validatedNanos - startedNanos,
+                                    accepted.records().readableBytes());
                 }
                 try {
                     yield append(partition, accepted.records(), acksAll, guard);
@@ -149,21 +147,6 @@ public final class BatchAppender {
                 }
             }
         };
-    }
-
-    /// The time in milliseconds to rebuild each batch whose topic requires another codec.
-    public Histogram conversionMs() {
-        return conversionMs;
-    }
-
-    /// The size in bytes of each rebuilt batch.
-    public Histogram conversionBytes() {
-        return conversionBytes;
-    }
-
-    /// Returns an empty histogram for request types that never convert batches.
-    public Histogram noConversions() {
-        return new Histogram(clock, 1);
     }
 
     /// Marks the meter for the fault of a rejected batch.

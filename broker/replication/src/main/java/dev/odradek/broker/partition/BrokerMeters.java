@@ -1,8 +1,10 @@
 package dev.odradek.broker.partition;
 
+import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.partition.IsrProposals.Result;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
 import java.util.Arrays;
 import java.util.Map;
@@ -23,6 +25,10 @@ public final class BrokerMeters {
     private final DelayedRequestCounter remoteSearches = new DelayedRequestCounter();
     private final ExpiredRequests expiredProduces;
     private final ExpiredRequests expiredRemoteSearches;
+    private final Histogram produceConversionMs;
+    private final Histogram produceConversionBytes;
+    private final Histogram fetchConversionMs;
+    private final Histogram fetchConversionBytes;
 
     public BrokerMeters(Clock clock) {
         this.clock = clock;
@@ -31,6 +37,10 @@ public final class BrokerMeters {
         failedIsrUpdates = new Meter("failedUpdates", clock);
         expiredProduces = new ExpiredRequests(clock);
         expiredRemoteSearches = new ExpiredRequests(clock);
+        produceConversionMs = Histogram.striped(clock, 1);
+        produceConversionBytes = Histogram.striped(clock, 1);
+        fetchConversionMs = Histogram.striped(clock, 1);
+        fetchConversionBytes = Histogram.striped(clock, 1);
         traffic = Arrays.stream(Traffic.values()).map(this::newMeter).toArray(Meter[]::new);
     }
 
@@ -113,6 +123,24 @@ public final class BrokerMeters {
         if (known != null) {
             known.removeLeaderMeters();
         }
+    }
+
+    // --- Conversions -----------------------------------------------------------------------------
+
+    /// Records a conversion of records to another codec or message format.
+    ///
+    /// @param api Produce or Fetch
+    public void recordConversion(ApiKey api, long nanos, long temporaryBytes) {
+        conversionMs(api).record(Math.round(nanos / 1e6));
+        conversionBytes(api).record(temporaryBytes);
+    }
+
+    public Histogram conversionMs(ApiKey api) {
+        return api == ApiKey.PRODUCE ? produceConversionMs : fetchConversionMs;
+    }
+
+    public Histogram conversionBytes(ApiKey api) {
+        return api == ApiKey.PRODUCE ? produceConversionBytes : fetchConversionBytes;
     }
 
     // --- Delayed requests ------------------------------------------------------------------------

@@ -12,6 +12,8 @@ public enum Traffic {
     BYTES_OUT("BytesOutPerSec", "bytes", Scope.REPLICA),
     FETCH_REQUESTS("TotalFetchRequestsPerSec", Scope.REPLICA),
     FAILED_FETCH_REQUESTS("FailedFetchRequestsPerSec", Scope.REPLICA),
+    /// Records that were converted to an old message format.
+    FETCH_CONVERSIONS("FetchMessageConversionsPerSec", Scope.REPLICA),
     SHARE_FETCHES("TotalShareFetchRequestsPerSec", Scope.REPLICA),
     FAILED_SHARE_FETCHES("FailedShareFetchRequestsPerSec", Scope.REPLICA),
     SHARE_ACKNOWLEDGEMENTS("TotalShareAcknowledgementRequestsPerSec", Scope.REPLICA),
@@ -39,10 +41,6 @@ public enum Traffic {
     RECORDS_WITHOUT_KEY("NoKeyCompactedTopicRecordsPerSec", Scope.BROKER),
     WRONG_CRC("InvalidMessageCrcRecordsPerSec", Scope.BROKER),
     WRONG_OFFSET_OR_SEQUENCE("InvalidOffsetOrSequenceRecordsPerSec", Scope.BROKER),
-
-    /// Records that were converted to an old message format.
-    FETCH_CONVERSIONS("FetchMessageConversionsPerSec", Scope.REPLICA),
-    // Always 0: a batch never mixes formats.
     WRONG_MAGIC("InvalidMagicNumberRecordsPerSec", Scope.BROKER);
 
     /// The granularity at which traffic is counted, in addition to the broker-wide total.

@@ -142,7 +142,7 @@ public final class PartitionIoPart implements NodePart {
 
     @Override
     public void addMetrics(Metrics metrics) {
-        TrafficMetrics.addConversions(metrics, appender);
+        TrafficMetrics.addConversions(metrics, meters);
         PurgatoryMetrics.add(metrics, meters, fetches);
         if (hasTieredStorage) {
             PurgatoryMetrics.addTiered(metrics, meters, fetches);

@@ -2,6 +2,7 @@ package dev.odradek.broker.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.measure.Histogram;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.file.QuickStart;
@@ -11,6 +12,7 @@ import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.setting.Synonym;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.OffsetSearch;
 import dev.odradek.broker.partition.Partition;
@@ -22,6 +24,7 @@ import dev.odradek.log.OffsetForTime;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.message.ListOffsetsRequest;
@@ -292,12 +295,15 @@ class TopicSettingsTest {
 
     @Test
     void recordsConversionMetricsForRecompressedBatch() {
-        compression(led(0, topic(Map.of())), () -> {});
-        assertThat(appender.conversionBytes().count()).isZero();
+        Partition plain = led(0, topic(Map.of()));
+        BrokerMeters meters = plain.meters().broker();
+        Histogram bytes = meters.conversionBytes(ApiKey.PRODUCE);
+        compression(plain, () -> {});
+        assertThat(bytes.count()).isZero();
 
         compression(led(1, topic(Map.of("compression.type", "gzip"))), () -> {});
-        assertThat(appender.conversionBytes().count()).isEqualTo(appender.conversionMs().count());
-        assertThat(appender.conversionBytes().quantile(1)).isGreaterThan(50);
+        assertThat(bytes.count()).isEqualTo(meters.conversionMs(ApiKey.PRODUCE).count());
+        assertThat(bytes.quantile(1)).isGreaterThan(50);
     }
 
     private LogConfig topic(Map<String, String> settings) {

@@ -1,5 +1,6 @@
 package dev.odradek.broker.dispatch;
 
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Message;
 
 /// Serves the request versions that Kafka 4 removed (KIP-896). An adapter translates them for the
@@ -11,4 +12,13 @@ public interface LegacyAdapters {
     /// Returns the handler for the versions below those of `current`. Called once, on an event
     /// loop, for the first such request.
     <Q extends Message, R extends Message> RequestHandler<Q, R> adapt(RequestHandler<Q, R> current);
+
+    /// Notes the sender of a request in a legacy version. Called on an event loop.
+    void recordRequest(ApiKey api, RequestContext context);
+
+    /// See [FrameProgress#recordConversion].
+    void recordConversion(ApiKey api, long nanos, long temporaryBytes);
+
+    /// Returns the senders of legacy versions. Must not be called on an event loop.
+    OldClientReport oldClients();
 }

@@ -1,6 +1,7 @@
 package dev.odradek.broker.dispatch;
 
 import dev.odradek.base.logging.BugLog;
+import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.MalformedMessageException;
@@ -15,6 +16,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,7 @@ public final class RequestDispatcher {
     private volatile Map<ListenerRole, List<@Nullable Route<?, ?>>> routes = Map.of();
     private volatile Map<String, Authenticator.Factory> authenticators = Map.of();
     private volatile RequestQuotas quotas = RequestQuotas.NONE;
+    private volatile @Nullable LegacyAdapters legacy;
 
     /// Creates a dispatcher whose handlers are supplied later by [#install], because ports are
     /// bound before the handlers exist.
@@ -74,6 +77,7 @@ public final class RequestDispatcher {
         }
         routes = routesByRole;
         this.quotas = quotas;
+        this.legacy = legacy;
     }
 
     /// The installed quotas, for requests that this node sends to other nodes on a user's behalf.
@@ -134,7 +138,8 @@ public final class RequestDispatcher {
                             + " version "
                             + version
                             + " is not in the supported range "
-                            + route.versions());
+                            + route.versions()
+                            + oldClientHint(route.handler().api(), version, connection, frame));
             return;
         }
         try {
@@ -164,6 +169,34 @@ public final class RequestDispatcher {
             bugs.report("reading " + route.key() + " v" + version, " from " + connection, bug);
             slot.close(CloseReason.BUG, "a " + route.key() + " request could not be handled");
         }
+    }
+
+    /// Names the setting and the client if only that setting rejects the version.
+    private String oldClientHint(
+            Api<?, ?> api, short version, ConnectionState connection, ByteBuf frame) {
+        boolean isFromClient = connection.role() == ListenerRole.BROKER || connection.isForwarded();
+        if (legacy != null
+                || !isFromClient
+                || version < api.lowestLegacyVersion()
+                || version >= api.lowestVersion()) {
+            return "";
+        }
+        String cause = ", because odradek.legacy.requests is false. ";
+        try {
+            var header =
+                    RequestHeader.read(new MessageReader(frame), api.requestHeaderVersion(version));
+            var client =
+                    OldClient.of(Objects.requireNonNullElse(header.clientId(), ""), connection);
+            return cause + "Set it to true, or upgrade client " + client;
+        } catch (MalformedMessageException e) {
+            return cause + "The request header is malformed: " + e.getMessage();
+        }
+    }
+
+    /// Returns the clients that were served legacy versions. Must not be called on an event loop.
+    public OldClientReport oldClients() {
+        LegacyAdapters installed = legacy;
+        return installed == null ? OldClientReport.EMPTY : installed.oldClients();
     }
 
     /// Returns the handler of an API on listeners with the given role, or null if there is none.

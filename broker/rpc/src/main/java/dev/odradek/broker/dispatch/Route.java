@@ -107,7 +107,7 @@ final class Route<Q extends Message, R extends Message> {
                 isInternal ? RequestQuotas.Charge.NONE : quotas.begin(context, request, sizeBytes);
         var responder = new SingleUseResponder<>(this, context, slot, charge);
         try {
-            handlerOf(context.apiVersion())
+            handlerOf(context)
                     .handle(context.admittedBy(charge.fetchAdmission()), request, responder);
             charge.handled();
         } catch (MalformedMessageException e) {
@@ -126,10 +126,11 @@ final class Route<Q extends Message, R extends Message> {
         }
     }
 
-    private RequestHandler<Q, R> handlerOf(short version) {
-        if (version >= lowestCurrentVersion) {
+    private RequestHandler<Q, R> handlerOf(RequestContext context) {
+        if (context.apiVersion() >= lowestCurrentVersion) {
             return handler;
         }
+        Objects.requireNonNull(legacy).recordRequest(key(), context);
         RequestHandler<Q, R> known = adapter;
         return known != null ? known : createAdapter();
     }
@@ -139,6 +140,10 @@ final class Route<Q extends Message, R extends Message> {
             adapter = Objects.requireNonNull(legacy).adapt(handler);
         }
         return adapter;
+    }
+
+    void recordConversion(long nanos, long temporaryBytes) {
+        Objects.requireNonNull(legacy).recordConversion(key(), nanos, temporaryBytes);
     }
 
     void logBug(Throwable bug, RequestContext context) {

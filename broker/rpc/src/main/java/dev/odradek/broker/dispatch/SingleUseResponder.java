@@ -49,6 +49,11 @@ final class SingleUseResponder<R extends Message> implements Responder<R>, Frame
     }
 
     @Override
+    public void recordConversion(long nanos, long temporaryBytes) {
+        route.recordConversion(nanos, temporaryBytes);
+    }
+
+    @Override
     public void finished() {
         slot.releaseFrame();
     }

@@ -3,14 +3,15 @@ package dev.odradek.broker.console.usage;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.usage.BrokerCache.Target;
+import dev.odradek.broker.dispatch.OldClientReport;
 import dev.odradek.metadata.ClusterImage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
-/// The sizes, the traffic and the problems of the whole cluster. Brokers are queried only while a
-/// page shows these figures, and less often in a larger cluster.
+/// The sizes, the traffic, the problems and the old clients of the whole cluster. Brokers are
+/// queried only while a page shows these figures, and less often in a larger cluster.
 ///
 /// Thread-safe.
 public final class ClusterUsage {
@@ -31,6 +32,7 @@ public final class ClusterUsage {
     private final BrokerCache<BrokerReplicas> replicas;
     private final ControllerPoll controllerPoll;
     private final BrokerCache<ControllerPoll.Result> controllers;
+    private final BrokerCache<OldClientReport> oldClients;
     private final LatestTopicUsage topics;
     private volatile boolean isChanging;
     private volatile boolean areSumsOutdated;
@@ -60,6 +62,14 @@ public final class ClusterUsage {
                                         ? local.state(previous)
                                         : peers.state(broker, previous),
                         NodeState::differsFrom,
+                        node.clock());
+        this.oldClients =
+                new BrokerCache<>(
+                        (broker, _) ->
+                                broker.id() == node.nodeId()
+                                        ? local.oldClients()
+                                        : peers.oldClients(broker),
+                        (_, _) -> false,
                         node.clock());
         this.replicas =
                 new BrokerCache<>(
@@ -94,6 +104,13 @@ public final class ClusterUsage {
         var usage = new NodeUsage(states(), topicUsage);
         isChanging = usage.isChanging();
         return usage;
+    }
+
+    /// Returns the old clients of all brokers. Waits like [#topics()].
+    public ClusterOldClients oldClients() {
+        List<Target> brokers = stateTargets();
+        var results = oldClients.get(brokers, stateMaxAgeMs(brokers));
+        return new ClusterOldClients(results.values(), results.missing());
     }
 
     /// Returns the problems of all brokers. Waits like [#topics()].
@@ -166,6 +183,7 @@ public final class ClusterUsage {
     ///
     /// @param isWatched whether an overview is waiting for a change
     public void tick(boolean isWatched) {
+        oldClients.expire();
         boolean showsControllers = !controllers.expire();
         if (states.expire()) {
             areReportsPending = false;

@@ -1,6 +1,8 @@
 package dev.odradek.broker.console.usage;
 
 import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.dispatch.OldClientReport;
+import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.load.LogPoll.Offsets;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.replica.usage.UsageReport;
@@ -26,6 +28,11 @@ record LocalUsage(ConsoleNode node, Executor workers) {
         TopicsImage topics = node.image().topics();
         return report(Scope.TOPICS)
                 .thenApplyAsync(report -> replicas(report, topics).since(previous), workers);
+    }
+
+    CompletableFuture<OldClientReport> oldClients() {
+        return CompletableFuture.completedFuture(node.context().dispatcher())
+                .thenApplyAsync(RequestDispatcher::oldClients, workers);
     }
 
     private CompletableFuture<UsageReport> report(Scope scope) {

@@ -5,10 +5,12 @@ import dev.odradek.broker.client.RequestFailedException;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.usage.BrokerCache.Target;
+import dev.odradek.broker.dispatch.OldClientReport;
 import dev.odradek.broker.load.LogPoll;
 import dev.odradek.broker.node.NodeReport;
 import dev.odradek.broker.node.NodeReportTag;
 import dev.odradek.broker.peer.ChannelNames;
+import dev.odradek.broker.replica.usage.OldClientsTag;
 import dev.odradek.broker.replica.usage.UsageReport;
 import dev.odradek.broker.replica.usage.UsageTag;
 import dev.odradek.broker.replica.usage.UsageTag.Scope;
@@ -98,6 +100,34 @@ record PeerUsage(ConsoleNode node, Executor workers) {
                             });
                 });
         return result;
+    }
+
+    CompletableFuture<OldClientReport> oldClients(Target broker) {
+        var result = new CompletableFuture<OldClientReport>();
+        var request =
+                new DescribeLogDirsRequest()
+                        .topics(List.of())
+                        .unknownTaggedFields(List.of(OldClientsTag.request()));
+        poll(broker, result)
+                .describe(
+                        request,
+                        response -> result.complete(oldClients(response, node.clock().wallMs())));
+        return result;
+    }
+
+    static OldClientReport oldClients(DescribeLogDirsResponse response, long wallMs) {
+        try {
+            OldClientReport report = OldClientsTag.read(response.unknownTaggedFields(), wallMs);
+            if (report == null) {
+                throw ConsoleException.of(
+                        ErrorCode.UNSUPPORTED_VERSION, "runs Apache Kafka or an earlier Odradek");
+            }
+            return report;
+        } catch (MalformedMessageException e) {
+            throw ConsoleException.of(
+                    ErrorCode.CORRUPT_MESSAGE,
+                    "sent an invalid list of clients: " + e.getMessage());
+        }
     }
 
     /// Returns a poll that fails `result` if a request fails or a callback throws.

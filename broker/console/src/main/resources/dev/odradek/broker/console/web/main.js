@@ -6,6 +6,7 @@ import { Groups } from './pages/groups.js'
 import { Login, OpenAccessWarning } from './pages/login.js'
 import { Manual } from './pages/manual.js'
 import { NodeSettings } from './pages/nodes.js'
+import { OldClients } from './pages/old-clients.js'
 import { Overview } from './pages/overview.js'
 import { Quorum } from './pages/quorum.js'
 import { Quotas } from './pages/quotas.js'
@@ -45,6 +46,7 @@ const PAGES = {
   balancer: { name: 'Balancer', component: Balancer, permission: 'seeMoves' },
   quorum: { name: 'Quorum', component: Quorum, permission: 'seeQuorum' },
   'client-metrics': { name: 'Client metrics', component: ClientMetrics, permission: 'seeConfigs' },
+  'old-clients': { name: 'Old clients', component: OldClients, permission: 'describeCluster' },
   manual: { name: 'Manual', component: Manual, isUnlisted: true }
 }
 

@@ -6,12 +6,13 @@ import dev.odradek.base.measure.Meter;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.MetricSource;
 import dev.odradek.base.measure.Metrics;
-import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.TopicMeters;
 import dev.odradek.broker.partition.Traffic;
+import dev.odradek.wire.ApiKey;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Registers the topic traffic metrics, Kafka's `BrokerTopicMetrics`.
@@ -45,18 +46,20 @@ public final class TrafficMetrics {
         }
     }
 
-    /// Adds the time and memory metrics of batch conversions, which count only the batches that
-    /// were converted. The Fetch metrics stay empty, because clients old enough to need
-    /// down-conversion are not supported.
-    public static void addConversions(Metrics metrics, BatchAppender appender) {
-        Histogram none = appender.noConversions();
+    /// Adds the time and memory metrics of conversions. Requests that convert nothing do not count.
+    public static void addConversions(Metrics metrics, BrokerMeters meters) {
         metrics.addAll(
-                REQUESTS + "MessageConversionsTimeMs,request=*",
-                new KeyedMetrics(Map.of("Produce", appender::conversionMs, "Fetch", () -> none)));
-        metrics.addAll(
-                REQUESTS + "TemporaryMemoryBytes,request=*",
-                new KeyedMetrics(
-                        Map.of("Produce", appender::conversionBytes, "Fetch", () -> none)));
+                REQUESTS + "MessageConversionsTimeMs,request=*", byApi(meters::conversionMs));
+        metrics.addAll(REQUESTS + "TemporaryMemoryBytes,request=*", byApi(meters::conversionBytes));
+    }
+
+    private static MetricSource byApi(Function<ApiKey, Histogram> histogram) {
+        return new KeyedMetrics(
+                Map.of(
+                        "Produce",
+                        () -> histogram.apply(ApiKey.PRODUCE),
+                        "Fetch",
+                        () -> histogram.apply(ApiKey.FETCH)));
     }
 
     /// The meters of the topics that have had this kind of traffic.

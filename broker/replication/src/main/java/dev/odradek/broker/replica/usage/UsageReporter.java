@@ -110,6 +110,9 @@ public final class UsageReporter {
         if (NodeReportTag.isRequested(request)) {
             fields.add(NodeReportTag.write(nodeReport()));
         }
+        if (OldClientsTag.isRequested(request)) {
+            fields.add(OldClientsTag.write(node.dispatcher().oldClients(), node.clock().wallMs()));
+        }
         return fields;
     }
 

@@ -7,12 +7,15 @@ import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.fixture.MetricReader;
 import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.BatchAppender.Result;
+import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.partition.Traffic;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.wire.ApiKey;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.file.Path;
@@ -67,6 +70,25 @@ final class TrafficMetricsTest {
         assertThat(reader.names(ALL + "*")).hasSize(PER_BROKER);
         assertThat(reader.count(ALL + "BytesInPerSec,topic=orders")).isNull();
         assertThat(reader.count(ALL + "BytesInPerSec")).isEqualTo(0L);
+    }
+
+    @Test
+    void exportsConversionsByTopicAndApi() {
+        BrokerMeters broker = partition.meters().broker();
+        TrafficMetrics.addConversions(metrics, broker);
+
+        partition.meters().markNow(Traffic.FETCH_CONVERSIONS, 3);
+        partition.meters().markNow(Traffic.PRODUCE_CONVERSIONS, 2);
+        broker.recordConversion(ApiKey.FETCH, 7_000_000, 500);
+
+        assertThat(count("FetchMessageConversionsPerSec")).isEqualTo(3);
+        assertThat(count("ProduceMessageConversionsPerSec")).isEqualTo(2);
+        assertThat(broker.conversionMs(ApiKey.FETCH).read("Max")).isEqualTo(7.0);
+        for (String name : List.of("MessageConversionsTimeMs", "TemporaryMemoryBytes")) {
+            String bean = "kafka.network:type=RequestMetrics,name=" + name;
+            assertThat(reader.count(bean + ",request=Fetch")).isEqualTo(1L);
+            assertThat(reader.count(bean + ",request=Produce")).isEqualTo(0L);
+        }
     }
 
     @Test

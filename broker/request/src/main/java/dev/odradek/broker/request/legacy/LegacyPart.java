@@ -3,11 +3,18 @@ package dev.odradek.broker.request.legacy;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.broker.dispatch.LegacyAdapters;
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.OldClient;
+import dev.odradek.broker.dispatch.OldClientReport;
+import dev.odradek.broker.dispatch.OldClientReport.RequestVersion;
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Message;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the request versions that Kafka 4 removed. This is the only class of the package that a
@@ -15,14 +22,20 @@ import org.jspecify.annotations.Nullable;
 public final class LegacyPart implements NodePart, LegacyAdapters {
     private final NodeContext node;
     private final @Nullable PartitionLookup lookup;
+    private final @Nullable BrokerMeters meters;
 
     @GuardedBy("this")
     private @Nullable Adapters adapters;
 
+    private volatile @Nullable OldClients clients;
+
     /// @param lookup null unless the node is a broker
-    public LegacyPart(NodeContext node, @Nullable PartitionLookup lookup) {
+    /// @param meters null unless the node is a broker
+    public LegacyPart(
+            NodeContext node, @Nullable PartitionLookup lookup, @Nullable BrokerMeters meters) {
         this.node = node;
         this.lookup = lookup;
+        this.meters = meters;
     }
 
     /// A controller serves only the legacy versions that a broker of Kafka 3 may forward to it.
@@ -40,6 +53,33 @@ public final class LegacyPart implements NodePart, LegacyAdapters {
             adapters = new Adapters(node, lookup);
         }
         return adapters.of(current);
+    }
+
+    @Override
+    public void recordRequest(ApiKey api, RequestContext context) {
+        OldClients known = clients;
+        (known != null ? known : createClients())
+                .record(
+                        OldClient.of(context.clientId(), context.connection()),
+                        new RequestVersion(api.id(), context.apiVersion()));
+    }
+
+    private synchronized OldClients createClients() {
+        if (clients == null) {
+            clients = new OldClients(node.clock(), node.lifecycleQueue()::schedule);
+        }
+        return clients;
+    }
+
+    @Override
+    public OldClientReport oldClients() {
+        OldClients known = clients;
+        return known == null ? OldClientReport.EMPTY : known.report();
+    }
+
+    @Override
+    public void recordConversion(ApiKey api, long nanos, long temporaryBytes) {
+        Objects.requireNonNull(meters).recordConversion(api, nanos, temporaryBytes);
     }
 
     @Override

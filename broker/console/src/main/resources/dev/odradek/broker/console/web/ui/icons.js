@@ -15,7 +15,8 @@ const PATHS = {
   moves: 'M2 5h12l-3-3M14 11H2l3 3',
   balancer: 'M8 2v12M5 14h6M3 4h10M3 4L1.2 9a1.9 1.6 0 0 0 3.6 0zM13 4l-1.8 5a1.9 1.6 0 0 0 3.6 0z',
   quorum: 'M6.5 2h3v3h-3zM2 11h3v3H2zM11 11h3v3h-3zM7 5l-3.5 6M9 5l3.5 6M5 12.5h6',
-  'client-metrics': 'M1.5 8h3l2-5 3 10 2-5h3'
+  'client-metrics': 'M1.5 8h3l2-5 3 10 2-5h3',
+  'old-clients': 'M2 8a6 6 0 1 0 12 0a6 6 0 1 0-12 0M8 4.5V8l2.5 1.5'
 }
 
 export const PageIcon = ({ path }) =>

@@ -43,19 +43,22 @@ export const remoteColumns = rows =>
 
 const LISTED_BROKERS_MAX = 10
 
-function brokerList(ids) {
+export function brokerList(ids) {
   const more = ids.length - LISTED_BROKERS_MAX
   const list = ids.slice(0, LISTED_BROKERS_MAX).join(', ')
   return `${ids.length === 1 ? 'broker' : 'brokers'} ${list}${more > 0 ? ` and ${more} more` : ''}`
 }
 
+/** Returns a phrase such as "broker 3: it is down" for each reason why brokers are missing. */
+export const missingBrokers = missing =>
+  [...new Set(missing.map(each => each.reason))].map(reason => {
+    const ids = missing.filter(each => each.reason === reason).map(each => each.broker)
+    return `${brokerList(ids)}: ${ids.length === 1 ? 'it' : 'each'} ${escapeInvisible(reason)}`
+  })
+
 /** Names the brokers whose figures are missing or estimated. */
 export function UsageGaps({ gaps: { missing, estimated, denied = [] } }) {
-  const reasons = [...new Set(missing.map(each => each.reason))]
-  const notes = reasons.map(reason => {
-    const ids = missing.filter(each => each.reason === reason).map(each => each.broker)
-    return `Sums (≥) and traffic exclude ${brokerList(ids)}: ${ids.length === 1 ? 'it' : 'each'} ${escapeInvisible(reason)}.`
-  })
+  const notes = missingBrokers(missing).map(brokers => `Sums (≥) and traffic exclude ${brokers}.`)
   if (denied.length > 0)
     notes.push(
       `Record counts (≥) exclude partitions on ${brokerList(denied)}: grant the brokers' principal Describe on all topics.`

@@ -1,0 +1,106 @@
+package dev.odradek.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.base.text.LogNames;
+import dev.odradek.broker.ConsoleBrowser.Response;
+import dev.odradek.broker.fixture.CapturedLog;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeConfigsRequest;
+import dev.odradek.wire.message.DescribeLogDirsRequest;
+import dev.odradek.wire.message.FetchRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.logging.Level;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How an operator finds old clients: in the console, the metrics and the logs.
+class OldClientsVisibilityTest {
+    @TempDir Path root;
+
+    @Test
+    void consoleListsTheClientsOfAllBrokers() throws Exception {
+        var first = new RunningNode(root.resolve("first"));
+        ConsoleBrowser browser = ConsoleBrowser.of(first);
+        try (first;
+                var second = first.format().start().secondBroker(root.resolve("second"))) {
+            second.format().start();
+            first.call(Apis.DESCRIBE_CONFIGS, 0, new DescribeConfigsRequest());
+            first.call(Apis.DESCRIBE_CONFIGS, 1, new DescribeConfigsRequest());
+            second.call(Apis.DESCRIBE_LOG_DIRS, 0, new DescribeLogDirsRequest());
+            browser.awaitOpen();
+
+            RunningCluster.await(
+                    "both brokers report the client",
+                    () -> browser.get("old-clients").items("brokers").equals(List.of("[1, 2]")));
+            Response list = browser.get("old-clients?sort=lastSeen&search=127.0.0.1");
+            assertThat(list.items("clientId")).containsExactly("raw");
+            assertThat(list.items("user")).containsExactly("User:ANONYMOUS");
+            assertThat(list.items("requests"))
+                    .containsExactly("[DESCRIBE_CONFIGS v0, DESCRIBE_LOG_DIRS v0]");
+            assertThat(list.at("partial")).isEqualTo(false);
+
+            second.stop();
+            RunningCluster.await(
+                    "broker 2 is unknown",
+                    () -> browser.get("old-clients").at("missing").toString().contains("broker=2"));
+            assertThat(browser.get("old-clients").at("partial")).isEqualTo(true);
+        }
+    }
+
+    @Test
+    void metricsAndRequestLogSingleOutDeprecatedRequests() throws Exception {
+        var node = new RunningNode(root);
+        ConsoleBrowser browser = ConsoleBrowser.of(node);
+        try (node;
+                var log = new CapturedLog(LogNames.REQUESTS, Level.INFO)) {
+            node.format().start();
+            node.call(Apis.FETCH, 4, new FetchRequest());
+            node.call(Apis.FETCH, 3, new FetchRequest());
+            RunningCluster.await("the request is logged", () -> !completed(log).isEmpty());
+
+            assertThat(completed(log))
+                    .singleElement()
+                    .asString()
+                    .contains("\"requestApiVersion\":3", "\"requestApiVersionDeprecated\":true}");
+            String metrics = browser.awaitOpen().send(browser.request("/metrics")).body();
+            String deprecated = "kafka_network_requestmetrics_deprecatedrequests_total";
+            assertThat(metrics.lines().filter(line -> line.startsWith(deprecated)))
+                    .hasSize(2)
+                    .allSatisfy(line ->
+                            assertThat(line)
+                                    .contains(
+                                            "version=\"3\"",
+                                            "clientSoftwareName=\"unknown\"",
+                                            "clientSoftwareVersion=\"unknown\""))
+                    .anyMatch(line -> line.contains("request=\"Fetch\""))
+                    .anyMatch(line -> line.contains("request=\"FetchConsumer\""));
+            assertThat(metrics).contains("_requests_total{request=\"Fetch\",version=\"3\"} 1");
+        }
+    }
+
+    private static List<String> completed(CapturedLog log) {
+        return log.lines().stream().filter(line -> line.startsWith("Completed")).toList();
+    }
+
+    @Test
+    void rejectionNamesTheSettingAndTheClient() throws Exception {
+        try (var node = new RunningNode(root).with("odradek.legacy.requests", "false");
+                var log = new CapturedLog("dev.odradek.broker.net.CloseLog", Level.WARNING)) {
+            node.format().start();
+
+            assertThatThrownBy(() -> node.call(Apis.FETCH, 3, new FetchRequest()))
+                    .isInstanceOf(IOException.class);
+
+            RunningCluster.await("the close is logged", () -> !log.lines().isEmpty());
+            assertThat(log.lines().getFirst())
+                    .contains(
+                            "FETCH version 3 is not in the supported range",
+                            "odradek.legacy.requests is false",
+                            "client \"raw\" (User:ANONYMOUS, 127.0.0.1)");
+        }
+    }
+}
