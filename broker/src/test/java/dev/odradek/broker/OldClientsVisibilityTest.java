@@ -13,6 +13,7 @@ import dev.odradek.wire.message.FetchRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,8 +59,10 @@ class OldClientsVisibilityTest {
         try (node;
                 var log = new CapturedLog(LogNames.REQUESTS, Level.INFO)) {
             node.format().start();
-            node.call(Apis.FETCH, 4, new FetchRequest());
-            node.call(Apis.FETCH, 3, new FetchRequest());
+            node.createTopic("orders", 1, Map.of());
+            node.produce("orders", 0, 0, null, new byte[10]);
+            node.call(Apis.FETCH, 4, fetch("orders"));
+            node.call(Apis.FETCH, 3, fetch("orders"));
             RunningCluster.await("the request is logged", () -> !completed(log).isEmpty());
 
             assertThat(completed(log))
@@ -78,8 +81,23 @@ class OldClientsVisibilityTest {
                                             "clientSoftwareVersion=\"unknown\""))
                     .anyMatch(line -> line.contains("request=\"Fetch\""))
                     .anyMatch(line -> line.contains("request=\"FetchConsumer\""));
-            assertThat(metrics).contains("_requests_total{request=\"Fetch\",version=\"3\"} 1");
+            assertThat(metrics)
+                    .contains(
+                            "_requests_total{request=\"Fetch\",version=\"3\"} 1",
+                            "_fetchmessageconversions_total{topic=\"orders\"} 1",
+                            "_messageconversionstimems_count_total{request=\"Fetch\"} 1",
+                            "_temporarymemorybytes_count_total{request=\"Fetch\"} 1");
         }
+    }
+
+    private static FetchRequest fetch(String topic) {
+        var partition = new FetchRequest.FetchPartition().partitionMaxBytes(1024);
+        return new FetchRequest()
+                .topics(
+                        List.of(
+                                new FetchRequest.FetchTopic()
+                                        .topic(topic)
+                                        .partitions(List.of(partition))));
     }
 
     private static List<String> completed(CapturedLog log) {
