@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
@@ -99,21 +100,25 @@ public final class JaasConfig {
     /// @param where the place that names the module, for the error message
     private static JaasEntry.Module allowedModule(String className, String where) {
         String allowed = System.getProperty(ALLOWED_PROPERTY);
+        String disallowed = System.getProperty(DISALLOWED_PROPERTY, DISALLOWED_DEFAULT);
         boolean isAllowed =
-                allowed == null
-                        ? !lists(
-                                System.getProperty(DISALLOWED_PROPERTY, DISALLOWED_DEFAULT),
-                                className)
-                        : lists(allowed, className);
+                allowed == null ? !lists(disallowed, className) : lists(allowed, className);
         if (!isAllowed) {
+            String property = allowed == null ? DISALLOWED_PROPERTY : ALLOWED_PROPERTY;
+            String value =
+                    allowed == null ? without(disallowed, className) : allowed + "," + className;
             throw new InvalidSettingException(
-                    "%s names the login module %s, which is not allowed: change the system property %s"
-                            .formatted(
-                                    where,
-                                    className,
-                                    allowed == null ? DISALLOWED_PROPERTY : ALLOWED_PROPERTY));
+                    "%s names the login module %s, which is not allowed: change the system property %s; add -D%s=%s to KAFKA_OPTS"
+                            .formatted(where, className, property, property, value));
         }
         return JaasEntry.Module.of(className);
+    }
+
+    private static String without(String commaSeparated, String className) {
+        return Stream.of(commaSeparated.split(","))
+                .map(String::trim)
+                .filter(each -> !each.equals(className.trim()))
+                .collect(Collectors.joining(","));
     }
 
     private static boolean lists(String commaSeparated, String className) {

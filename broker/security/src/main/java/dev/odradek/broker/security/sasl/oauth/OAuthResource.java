@@ -20,12 +20,18 @@ record OAuthResource(URI url, Disk disk, OAuthHttpClient http) {
     ///
     /// @throws InvalidSettingException if the text is not a URL, or the URL is not allowed
     static URI allowedUrl(String setting, String text) {
+        String allowed = System.getProperty(ALLOWED_PROPERTY, "");
         boolean isAllowed =
-                Arrays.stream(System.getProperty(ALLOWED_PROPERTY, "").split(","))
-                        .anyMatch(each -> each.trim().equals(text));
+                Arrays.stream(allowed.split(",")).anyMatch(each -> each.trim().equals(text));
         if (!isAllowed) {
             throw InvalidSettingException.of(
-                    setting, text, "must be listed in the system property " + ALLOWED_PROPERTY);
+                    setting,
+                    text,
+                    "must be listed in the system property %s; add -D%s=%s to KAFKA_OPTS"
+                            .formatted(
+                                    ALLOWED_PROPERTY,
+                                    ALLOWED_PROPERTY,
+                                    allowed.isBlank() ? text : allowed + "," + text));
         }
         try {
             var url = new URI(text);

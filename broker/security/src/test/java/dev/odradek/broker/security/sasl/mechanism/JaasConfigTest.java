@@ -60,7 +60,7 @@ class JaasConfigTest {
                     MODULE required password=;          | no value for the option password
                     MODULE required password=123secret; | must be in double quotes
                     MODULE required; MODULE required;   | more than one login module
-                    com.sun.security.auth.module.JndiLoginModule required; | disallowed.login.modules
+                    com.sun.security.auth.module.JndiLoginModule required; | disallowed.login.modules=com.sun.security.auth.module.LdapLoginModule to
                     """)
     void rejectsInvalidEntryWithoutLeakingItsText(String text, String reason) {
         assertThatThrownBy(() -> JaasConfig.parse(text.replace("MODULE", MODULE), SETTING))

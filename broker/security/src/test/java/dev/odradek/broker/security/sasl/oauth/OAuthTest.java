@@ -282,7 +282,9 @@ class OAuthTest {
     void rejectsUrlNotAllowedBySystemProperty() {
         assertThatThrownBy(() -> OAuthResource.allowedUrl("setting", "http://issuer/keys"))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContaining("org.apache.kafka.sasl.oauthbearer.allowed.urls");
+                .hasMessageContainingAll(
+                        "add -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=",
+                        "http://issuer/keys to KAFKA_OPTS");
     }
 
     @Test
