@@ -164,6 +164,9 @@ public final class NodeCheck {
         }
         storage.checkLocks();
         ClusterImage image = checkMetadata(config, storage, host);
+        if (image == null) {
+            new Kafka3Check(config, ClusterImage.EMPTY, findings).run();
+        }
         if (image == null || result == null || result.failure() != null) {
             findings.unchecked(
                     Area.CLUSTER, "Joining the cluster, because the node does not start");
@@ -184,12 +187,14 @@ public final class NodeCheck {
         }
         ClusterImage image = storage.checkMetadata(rehearsal);
         if (image != null) {
-            checkStoredSettings(
-                    config,
-                    host,
-                    new ClusterClient.StoredSettings(
-                            image.configs().of(ConfigResource.ALL_BROKERS),
-                            image.configs().of(ConfigResource.broker(config.nodeId()))));
+            BrokerConfig dynamic =
+                    checkStoredSettings(
+                            config,
+                            host,
+                            new ClusterClient.StoredSettings(
+                                    image.configs().of(ConfigResource.ALL_BROKERS),
+                                    image.configs().of(ConfigResource.broker(config.nodeId()))));
+            new Kafka3Check(dynamic, image, findings).run();
         }
         return image;
     }
@@ -221,7 +226,9 @@ public final class NodeCheck {
     }
 
     /// Stored settings never prevent a start. The node ignores those that it cannot apply.
-    private void checkStoredSettings(
+    ///
+    /// @return the settings that result
+    private BrokerConfig checkStoredSettings(
             BrokerConfig config, HostProcesses host, ClusterClient.StoredSettings stored) {
         findings.hideSecrets(stored.forAll());
         findings.hideSecrets(stored.forNode());
@@ -242,6 +249,7 @@ public final class NodeCheck {
                     Area.CLUSTER,
                     "Stored in the cluster: " + dynamic.redact(e.line()));
         }
+        return dynamic;
     }
 
     private void checkCluster(BrokerConfig config, @Nullable String clusterId, HostProcesses host) {

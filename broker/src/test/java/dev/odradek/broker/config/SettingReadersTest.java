@@ -38,7 +38,10 @@ class SettingReadersTest {
     /// Classes that only validate values. A setting that no other class reads has no effect.
     private static final Set<String> VALIDATORS =
             Set.of(
+                    "ChangedDefaults",
                     "ClusterCheck",
+                    "Kafka3Check",
+                    "TimestampLimits",
                     "CrossChecks",
                     "GroupChecks",
                     "StreamsGroupChecks",

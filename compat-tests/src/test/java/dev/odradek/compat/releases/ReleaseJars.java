@@ -77,6 +77,25 @@ final class ReleaseJars implements AutoCloseable {
         return features;
     }
 
+    /// Returns the `ConfigDef` of a broker.
+    Object brokerSettings() throws ReflectiveOperationException {
+        return callScalaObject("kafka.server.KafkaConfig", "configDef");
+    }
+
+    /// Returns the `ConfigDef` of a topic.
+    Object topicSettings() throws ReflectiveOperationException {
+        try {
+            return load("storage.internals.log.LogConfig").getMethod("configDefCopy").invoke(null);
+        } catch (ClassNotFoundException _) {
+            return callScalaObject("kafka.log.LogConfig", "configDefCopy");
+        }
+    }
+
+    private Object callScalaObject(String name, String method) throws ReflectiveOperationException {
+        Class<?> type = loader.loadClass(name + "$");
+        return type.getMethod(method).invoke(type.getField("MODULE$").get(null));
+    }
+
     /// @param name relative to `org.apache.kafka`
     Class<?> load(String name) throws ClassNotFoundException {
         return loader.loadClass("org.apache.kafka." + name);
