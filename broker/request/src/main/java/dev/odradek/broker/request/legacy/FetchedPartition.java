@@ -10,6 +10,7 @@ import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.compress.CodecUnavailableException;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.compress.DecompressionLimitException;
 import dev.odradek.wire.compress.MalformedCompressionException;
@@ -91,6 +92,17 @@ final class FetchedPartition {
                 && request.fetchOffset() < response.highWatermark();
     }
 
+    /// Whether the last read has ended before the next message and before the end of the log.
+    boolean isSkipping() {
+        return hasSkipped && isUnserved();
+    }
+
+    /// Whether the partition does not exist, or is hidden from the client.
+    boolean isUnknown() {
+        return response.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()
+                || response.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code();
+    }
+
     /// Takes ownership of the result of a read.
     void onRead(PartitionData read) {
         stored = read.records() instanceof ReleasableRecords batches ? batches : null;
@@ -122,6 +134,8 @@ final class FetchedPartition {
             }
         } catch (MalformedBatchException | MalformedCompressionException e) {
             onFailure(converter, ErrorCode.CORRUPT_MESSAGE, e.getMessage());
+        } catch (CodecUnavailableException e) {
+            onFailure(converter, ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, e.getMessage());
         } catch (OversizedRecordException | DecompressionLimitException _) {
             onTooLarge(converter);
         }

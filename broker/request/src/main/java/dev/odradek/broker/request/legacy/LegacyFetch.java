@@ -22,6 +22,7 @@ import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.FetchableTopicResponse;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,11 +97,11 @@ final class LegacyFetch implements Responder<FetchResponse> {
             order = FetchRotation.of(context.connection()).order(partitions, fallback);
             deadlineMs = adapter.clock().monotonicMs() + request.maxWaitMs();
             context.connection().whenClosed(onClosed);
-            read();
+            read(order);
         });
     }
 
-    private void read() {
+    private void read(List<FetchedPartition> wanted) {
         long startNanos = adapter.clock().nanoTime();
         var current =
                 new FetchRequest()
@@ -111,7 +112,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
                         .maxBytes(
                                 Math.clamp(
                                         request.maxBytes(), 0, adapter.conversions().shareBytes()));
-        for (FetchedPartition partition : order) {
+        for (FetchedPartition partition : wanted) {
             current.topics()
                     .add(
                             new FetchTopic()
@@ -236,7 +237,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
                     && context.connection().isOpen()) {
                 partition.convert(converter, Math.max(0, request.maxBytes()) - sizeBytes);
                 sizeBytes += partition.sizeBytes();
-                if (isAmongSkipped(partition) && sizeBytes == 0) {
+                if (partition.isSkipping() && sizeBytes == 0) {
                     // It keeps its turn: the next fetch would start at the same offset again.
                     break;
                 }
@@ -250,22 +251,19 @@ final class LegacyFetch implements Responder<FetchResponse> {
     private void onConverted(long nanos) {
         responder.frameProgress().recordWork(nanos);
         order.forEach(FetchedPartition::releaseStored);
+        List<FetchedPartition> skipping =
+                order.stream().filter(FetchedPartition::isSkipping).toList();
         boolean readsOn =
-                order.stream()
-                        .anyMatch(isLastRead ? this::isAmongSkipped : FetchedPartition::hasSkipped);
+                !skipping.isEmpty()
+                        || (!isLastRead && order.stream().anyMatch(FetchedPartition::hasSkipped));
         // A follower's offset acknowledges records, so only the follower may advance it.
         if (readsOn && sizeBytes == 0 && !isFollower()) {
             isLastRead = remainingMs() == 0;
             context.fetchAdmission().refund(readBytes);
-            read();
+            read(skipping.isEmpty() ? order : skipping);
         } else {
             respond();
         }
-    }
-
-    /// Whether the read has ended before the next message and before the end of the log.
-    private boolean isAmongSkipped(FetchedPartition partition) {
-        return partition.hasSkipped() && partition.isUnserved();
     }
 
     private void respond() {
@@ -273,7 +271,11 @@ final class LegacyFetch implements Responder<FetchResponse> {
             FetchRotation.of(context.connection()).onResponse(order);
         }
         var topics = new ArrayList<FetchableTopicResponse>();
-        partitions.forEach((key, partition) -> {
+        var sorted = new ArrayList<>(partitions.values());
+        // As in Kafka, unknown partitions follow the others, which keep the order of the request.
+        sorted.sort(Comparator.comparing(FetchedPartition::isUnknown));
+        for (FetchedPartition partition : sorted) {
+            FetchKey key = partition.key();
             if (topics.isEmpty() || !topics.getLast().topic().equals(key.topic())) {
                 topics.add(new FetchableTopicResponse().topic(key.topic()));
             }
@@ -281,7 +283,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
             if (partition.records() > 0 && find(partition) instanceof Partition hosted) {
                 hosted.meters().markNow(Traffic.FETCH_CONVERSIONS, partition.records());
             }
-        });
+        }
         complete(() -> responder.send(new FetchResponse().responses(topics)));
     }
 
@@ -297,7 +299,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 : null;
     }
 
-    /// Runs the next step, unless the client or the event loop is gone.
+    /// Runs the next step, unless the connection or its event loop is closed.
     private void onLoop(Runnable step) {
         boolean isAccepted =
                 context.loop()
