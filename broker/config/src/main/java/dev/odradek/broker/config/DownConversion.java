@@ -5,7 +5,7 @@ import java.util.Map;
 /// The settings with which Kafka 3 rejects consumers that need an old message format. Kafka 4
 /// removed them, so they are not in the tables, but existing values still apply.
 public final class DownConversion {
-    static final String TOPIC_SETTING = "message.downconversion.enable";
+    public static final String TOPIC_SETTING = "message.downconversion.enable";
     static final String BROKER_SETTING = "log." + TOPIC_SETTING;
 
     private DownConversion() {}

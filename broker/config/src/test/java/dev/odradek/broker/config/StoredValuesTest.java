@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
@@ -144,6 +145,39 @@ class StoredValuesTest {
                 .anyMatch(entry -> entry.name().equals(name) && entry.value() == null);
         assertThat(new ConfigChanges(broker).incremental(Scope.TOPIC, "t", stored, deletion))
                 .isInstanceOf(Accepted.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "message.format.version, 0.10.2.1, 0.10",
+        "message.format.version, 0.9.0, 0.9.0-IV0",
+        "message.format.version, 2.8.1, 2.8.",
+        "message.format.version, 3.0-IV1, 3.0-IV2",
+        "message.format.version, 3.9, 4.0",
+        "message.downconversion.enable, ' TRUE', yes",
+    })
+    void validatesRemovedTopicConfigsAsKafka39Does(String name, String valid, String invalid) {
+        var old = Map.of("message.downconversion.enable", "false");
+        assertThat(change(Scope.TOPIC, "t", old, name, valid)).isInstanceOf(Accepted.class);
+        assertThat(rejection(broker, name, invalid)).startsWith("Invalid value " + invalid);
+        assertThat(rejection(StartTest.with("odradek.legacy.requests", "false"), name, valid))
+                .isEqualTo("Unknown topic config name: " + name);
+    }
+
+    @Test
+    void rejectsTimestampDifferenceAndNamesItsReplacements() {
+        String name = "message.timestamp.difference.max.ms";
+        assertThat(rejection(broker, name, "5"))
+                .contains(
+                        name, "message.timestamp.before.max.ms", "message.timestamp.after.max.ms");
+        assertThat(rejection(StartTest.with("odradek.legacy.requests", "false"), name, "5"))
+                .isEqualTo("Unknown topic config name: " + name);
+    }
+
+    private static String rejection(BrokerConfig node, String name, String value) {
+        var changes = new ConfigChanges(node);
+        return requireNonNull(changes.validate(Scope.TOPIC, "t", Map.of(name, value), Map.of()))
+                .message();
     }
 
     @Test

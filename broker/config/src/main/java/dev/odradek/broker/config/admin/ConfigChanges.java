@@ -13,6 +13,7 @@ import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.controller.config.ListEdit;
@@ -240,11 +241,13 @@ public final class ConfigChanges {
             Map<String, String> existing) {
         for (Map.Entry<String, String> entry : changed.entrySet()) {
             Setting<?> setting = Settings.find(Scope.TOPIC, entry.getKey());
-            if (setting == null) {
-                return Rejected.invalidConfig("Unknown topic config name: " + entry.getKey());
-            }
             try {
-                setting.parse(entry.getValue());
+                if (setting != null) {
+                    setting.parse(entry.getValue());
+                } else if (!broker.get(OwnSettings.LEGACY_REQUESTS)
+                        || !RemovedTopicSettings.accepts(entry.getKey(), entry.getValue())) {
+                    return Rejected.invalidConfig("Unknown topic config name: " + entry.getKey());
+                }
             } catch (InvalidSettingException e) {
                 return Rejected.invalidConfig(e.line());
             }
