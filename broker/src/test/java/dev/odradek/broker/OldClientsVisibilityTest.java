@@ -10,6 +10,7 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeConfigsRequest;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
 import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.JoinGroupRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How an operator finds old clients: in the console, the metrics and the logs.
 class OldClientsVisibilityTest {
@@ -87,6 +90,26 @@ class OldClientsVisibilityTest {
                             "_fetchmessageconversions_total{topic=\"orders\"} 1",
                             "_messageconversionstimems_count_total{request=\"Fetch\"} 1",
                             "_temporarymemorybytes_count_total{request=\"Fetch\"} 1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deprecatesOldJoinGroupOnlyWithLegacyRequests(boolean legacy) throws Exception {
+        var node = new RunningNode(root).with("odradek.legacy.requests", String.valueOf(legacy));
+        ConsoleBrowser browser = ConsoleBrowser.of(node);
+        try (node;
+                var log = new CapturedLog(LogNames.REQUESTS, Level.FINE)) {
+            node.format().start();
+            node.call(Apis.JOIN_GROUP, 1, new JoinGroupRequest());
+            RunningCluster.await(
+                    "the request is logged",
+                    () -> completed(log).toString().contains("JOIN_GROUP"));
+
+            String metrics = browser.awaitOpen().send(browser.request("/metrics")).body();
+            assertThat(metrics).contains("_requests_total{request=\"JoinGroup\",version=\"1\"} 1");
+            assertThat(metrics.contains("_deprecatedrequests_total{")).isEqualTo(legacy);
+            assertThat(completed(log).toString().contains("VersionDeprecated")).isEqualTo(legacy);
         }
     }
 

@@ -131,7 +131,8 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                         requests,
                         traffic,
                         shared.closeLog(),
-                        shared.sendBuffers().deferred(listener, channel));
+                        shared.sendBuffers().deferred(listener, channel),
+                        shared.dispatcher().servesLegacyVersions());
         var pipeline =
                 new RequestPipeline<>(
                         new RequestPipeline.Parts<>(

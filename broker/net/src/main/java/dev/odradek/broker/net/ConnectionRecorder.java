@@ -32,6 +32,7 @@ final class ConnectionRecorder implements PipelineObserver<MeteredRequest> {
     private final @Nullable DeferredSendBuffer sendBuffer;
     private final UnsentResponses unsent;
     private final AuthenticationRecorder authentications;
+    private final boolean reportsDeprecation;
 
     ConnectionRecorder(
             Channel channel,
@@ -40,13 +41,15 @@ final class ConnectionRecorder implements PipelineObserver<MeteredRequest> {
             RequestRecorder requests,
             WindowedCounters<ConnectionTraffic> traffic,
             CloseLog closeLog,
-            @Nullable DeferredSendBuffer sendBuffer) {
+            @Nullable DeferredSendBuffer sendBuffer,
+            boolean reportsDeprecation) {
         this.channel = channel;
         this.connection = connection;
         this.requests = requests;
         this.traffic = traffic;
         this.closeLog = closeLog;
         this.sendBuffer = sendBuffer;
+        this.reportsDeprecation = reportsDeprecation;
         this.unsent = new UnsentResponses(requests, responses);
         this.authentications = new AuthenticationRecorder(connection, traffic);
     }
@@ -61,7 +64,7 @@ final class ConnectionRecorder implements PipelineObserver<MeteredRequest> {
             ByteBuf frame,
             long receivedNanos,
             long startedNanos) {
-        return new MeteredRequest(pipeline, frame, receivedNanos, startedNanos);
+        return new MeteredRequest(pipeline, frame, receivedNanos, startedNanos, reportsDeprecation);
     }
 
     @Override

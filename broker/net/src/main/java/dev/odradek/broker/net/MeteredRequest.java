@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class MeteredRequest extends PendingResponse {
     private static final int NO_KIND = -1;
 
+    /// False if the node behaves as Kafka 4, which deprecates no version.
+    private final boolean reportsDeprecation;
+
     // Unset until the handler starts.
     private @Nullable RequestContext context;
     private int kind = NO_KIND;
@@ -32,8 +35,10 @@ final class MeteredRequest extends PendingResponse {
             RequestPipeline<MeteredRequest> pipeline,
             ByteBuf frame,
             long receivedNanos,
-            long startedNanos) {
+            long startedNanos,
+            boolean reportsDeprecation) {
         super(pipeline, frame, receivedNanos, startedNanos);
+        this.reportsDeprecation = reportsDeprecation;
     }
 
     @Override
@@ -75,7 +80,7 @@ final class MeteredRequest extends PendingResponse {
     }
 
     boolean isDeprecated() {
-        return version() < RequestKind.firstUndeprecatedVersion(kind);
+        return reportsDeprecation && version() < RequestKind.firstUndeprecatedVersion(kind);
     }
 
     void responseEnd(long end) {

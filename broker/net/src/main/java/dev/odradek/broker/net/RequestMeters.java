@@ -81,11 +81,11 @@ public final class RequestMeters {
     void count(MeteredRequest completed, RequestContext context, int loop, long nowNanos) {
         int kind = completed.kind();
         KindMeters kindMeters = of(kind);
-        kindMeters.count(context, nowNanos);
+        kindMeters.count(completed, context, nowNanos);
         kindMeters.loop(loop).record(completed, nowNanos);
         int parent = RequestKind.parent(kind);
         if (parent != kind) {
-            of(parent).count(context, nowNanos);
+            of(parent).count(completed, context, nowNanos);
         }
     }
 
@@ -222,10 +222,10 @@ public final class RequestMeters {
             }
         }
 
-        void count(RequestContext context, long nowNanos) {
+        void count(MeteredRequest completed, RequestContext context, long nowNanos) {
             int version = context.apiVersion();
             meter(requests, version).mark(1, nowNanos);
-            if (version < firstUndeprecatedVersion) {
+            if (version < firstUndeprecatedVersion && completed.isDeprecated()) {
                 DeprecatedRequests known = deprecated;
                 (known != null ? known : createDeprecated())
                         .meter(version, context.connection().software())

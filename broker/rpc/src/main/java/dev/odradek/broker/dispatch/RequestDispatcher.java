@@ -193,6 +193,11 @@ public final class RequestDispatcher {
         }
     }
 
+    /// Whether the installed handlers serve legacy request versions.
+    public boolean servesLegacyVersions() {
+        return legacy != null;
+    }
+
     /// Returns the clients that were served legacy versions. Must not be called on an event loop.
     public OldClientReport oldClients() {
         LegacyAdapters installed = legacy;
