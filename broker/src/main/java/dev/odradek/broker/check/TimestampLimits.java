@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the limits on record timestamps that differ from those that Kafka 3 applied. It had no
-/// limit by default, and one setting for both directions, which Kafka 4 removed.
+/// limit by default, and one setting for both directions, which Kafka 4 removed. That setting also
+/// applied to a direction whose own limit was explicitly unlimited.
 final class TimestampLimits {
     private static final String TOPIC_DIFFERENCE = "message.timestamp.difference.max.ms";
     private static final String BROKER_DIFFERENCE = "log." + TOPIC_DIFFERENCE;
@@ -71,15 +72,17 @@ final class TimestampLimits {
             if (old != config.get(limit.ofBroker())) {
                 String cause =
                         old == UNLIMITED ? "" : ", because " + BROKER_DIFFERENCE + " was removed";
-                warnings.add(
-                        ChangedDefaults.warning(
-                                limit.defaultEffect() + cause, limit.ofBroker(), old));
+                String effect =
+                        config.isSet(limit.ofBroker())
+                                ? "The value of " + limit.ofBroker() + " now means no limit"
+                                : limit.defaultEffect();
+                warnings.add(ChangedDefaults.warning(effect + cause, limit.ofBroker(), old));
             }
         }
     }
 
     private long oldBrokerLimit(Limit limit) {
-        return config.isSet(limit.ofBroker())
+        return config.isSet(limit.ofBroker()) && config.get(limit.ofBroker()) != UNLIMITED
                 ? config.get(limit.ofBroker())
                 : parse(config.effective().get(BROKER_DIFFERENCE));
     }
@@ -95,7 +98,7 @@ final class TimestampLimits {
         String when = hadSeparateLimits ? "" : " once the controllers are replaced";
         topicsByFix.forEach((fix, names) ->
                 warnings.add(
-                        "%s was removed, so the broker's timestamp limits apply to these topics: %s. To keep the behavior of Kafka 3, alter each%s with kafka-configs.sh --add-config %s"
+                        "%s was removed, so other timestamp limits apply to these topics: %s. To keep the behavior of Kafka 3, alter each%s with kafka-configs.sh --add-config %s"
                                 .formatted(
                                         TOPIC_DIFFERENCE,
                                         StopCheck.abbreviated(names),
@@ -105,19 +108,18 @@ final class TimestampLimits {
 
     /// Returns the overrides that a topic needs in addition to the broker's old limits.
     private String missingOverrides(Map<String, String> overrides) {
-        if (!overrides.containsKey(TOPIC_DIFFERENCE)) {
-            return "";
-        }
-        long difference = parse(overrides.get(TOPIC_DIFFERENCE));
+        String ofTopic = overrides.get(TOPIC_DIFFERENCE);
+        long difference =
+                parse(ofTopic != null ? ofTopic : config.effective().get(BROKER_DIFFERENCE));
         var missing = new StringJoiner(",");
         for (Limit limit : LIMITS) {
-            long inherited = oldBrokerLimit(limit);
+            String own = overrides.get(limit.ofTopic().name());
+            long current = own != null ? parse(own) : oldBrokerLimit(limit);
             // Since Kafka 3.6, even an inherited limit takes precedence over the topic's
             // difference.
             boolean isOverridden =
-                    overrides.containsKey(limit.ofTopic().name())
-                            || (hadSeparateLimits && inherited != UNLIMITED);
-            if (!isOverridden && difference != inherited) {
+                    current != UNLIMITED && (hadSeparateLimits || own != null || ofTopic == null);
+            if (!isOverridden && difference != current) {
                 missing.add(limit.ofTopic() + "=" + difference);
             }
         }

@@ -163,6 +163,18 @@ class Kafka3CheckTest {
     }
 
     @Test
+    void differenceOverridesAnExplicitlyUnlimitedDirection() {
+        finalizeAt(V3_9_IV0);
+        set(ANY_FUTURE, "log." + BEFORE + "=7", "log." + DIFFERENCE + "=9", ONE_THREAD);
+        topic("own", Map.of(DIFFERENCE, "5", AFTER, "9223372036854775807"));
+        topic("inherited", Map.of(BEFORE, "9223372036854775807"));
+        topic("plain", Map.of());
+
+        assertThat(lines()).containsExactly("log." + AFTER + "=9", AFTER + "=5", BEFORE + "=9");
+        assertThat(messages(Kind.WARNING).getFirst()).contains("now means no limit");
+    }
+
+    @Test
     void differenceOfATopicOverridesTheBrokerOnlyBeforeKafka36() {
         finalizeAt(V3_5_IV2);
         set("log." + DIFFERENCE + "=9");
