@@ -37,6 +37,15 @@ class ClusterSimulationTest {
     }
 
     @Test
+    void oldClientsProduceAndConsume() {
+        assertReaches(
+                Preset.LEGACY,
+                Trait.LEGACY_CLIENTS,
+                ClientEvent.LEGACY_RECORD_ACKNOWLEDGED,
+                ClientEvent.LEGACY_RECORD_READ);
+    }
+
+    @Test
     void timesHealthyRequestsDuringSlowdown() {
         assertReaches(Preset.SLOW, Trait.SLOWDOWN, ClientEvent.HEALTHY_REQUEST_TIMED);
     }

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Records the acknowledgments and reads of clients, and checks the log invariants. Every value is
 /// written once, and encodes its producer and its sequence among that producer's values for the
@@ -219,7 +220,12 @@ final class History implements PartitionReader.Sink {
                 .allMatch(each -> endsBefore(each, readTo.getOrDefault(each, 0L)));
     }
 
-    private boolean endsBefore(TopicPartition partition, long offset) {
+    /// Returns the committed value at an offset, or null if no client has seen one.
+    @Nullable Long valueAt(TopicPartition partition, long offset) {
+        return of(partition).valueAt.get(offset);
+    }
+
+    boolean endsBefore(TopicPartition partition, long offset) {
         for (Map.Entry<Long, Long> each : of(partition).valueAt.tailMap(offset).entrySet()) {
             if (!mayBeMissing(partition, each.getValue(), each.getKey())) {
                 return false;

@@ -48,6 +48,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(Preset.SLOW, PlantedSlowBugs.WITH_ONE_REPLICA, Trait.ONE_REPLICA),
                 cluster(Preset.COMPACTION, PlantedCompactionBugs.ALL),
                 cluster(Preset.REGISTRY, PlantedRegistryBugs.ALL),
+                cluster(Preset.LEGACY, PlantedLegacyBugs.ALL),
                 cluster(Preset.TIERING, PlantedTierBugs.ALL),
                 cluster(
                         Preset.TIERING,

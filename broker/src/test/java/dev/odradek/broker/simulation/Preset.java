@@ -58,6 +58,15 @@ enum Preset {
                     entry(Trait.ONE_CONTROLLER, 80),
                     entry(Trait.DATA_LOSS, 10),
                     entry(Trait.CALM, 15))),
+    LEGACY(
+            15_000,
+            Map.ofEntries(
+                    entry(Trait.LEGACY_CLIENTS, 100),
+                    entry(Trait.TRANSACTIONS, 50),
+                    entry(Trait.TIERING, 20),
+                    entry(Trait.QUOTAS, 15),
+                    entry(Trait.SHORT_TIMEOUTS, 80),
+                    entry(Trait.ONE_CONTROLLER, 100))),
     LOSSES(
             15_000,
             Map.ofEntries(
@@ -115,6 +124,7 @@ enum Preset {
                     entry(Trait.BALANCER, 30),
                     entry(Trait.TIERING, 30),
                     entry(Trait.REGISTRY, 25),
+                    entry(Trait.LEGACY_CLIENTS, 25),
                     entry(Trait.SCRUB, 50),
                     entry(Trait.QUOTAS, 20),
                     entry(Trait.STALE_FOLLOWERS, 25),

@@ -163,6 +163,9 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
         for (Trait trait : traits) {
             switch (trait) {
                 case UNCLEAN_ELECTIONS -> workloads.add(UncleanElections.plan(setup));
+                case LEGACY_CLIENTS ->
+                        workloads.add(
+                                (cluster, topics) -> new LegacyWorkload(cluster, topics, this));
                 case UPGRADE -> workloads.add(RollingUpgrade.plan(this, setup, random.split()));
                 case TRANSACTIONS ->
                         workloads.add(TransactionWorkload.plan(this, setup, random.split()));

@@ -37,6 +37,8 @@ enum Trait {
     SMALL_SEGMENTS(25),
     RECORD_DELETIONS(20),
     UNCLEAN_ELECTIONS(10),
+    /// Old clients produce and consume message formats 0 and 1.
+    LEGACY_CLIENTS(0),
     UPGRADE(0),
     TRANSACTIONS(0),
     GROUPS(0),
@@ -94,6 +96,8 @@ enum Trait {
     Set<Trait> excluded() {
         return switch (this) {
 
+            // Kafka 4 rejects old clients.
+            case UPGRADE -> Set.of(LEGACY_CLIENTS);
             // No older release has share.version 2.
             case DEAD_LETTERS -> Set.of(UPGRADE);
             // Its deadlines hold only while nothing else moves replicas or cuts links.
@@ -104,6 +108,7 @@ enum Trait {
                             QUOTAS,
                             STALE_FOLLOWERS,
                             UNCLEAN_ELECTIONS,
+                            LEGACY_CLIENTS,
                             UPGRADE,
                             BALANCER,
                             TIERING,
@@ -120,6 +125,7 @@ enum Trait {
                             QUOTAS,
                             STALE_FOLLOWERS,
                             UNCLEAN_ELECTIONS,
+                            LEGACY_CLIENTS,
                             UPGRADE,
                             BALANCER,
                             TIERING);
