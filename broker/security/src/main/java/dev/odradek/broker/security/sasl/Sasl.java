@@ -10,6 +10,7 @@ import dev.odradek.broker.config.DelegationTokens;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.SaslSettings;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
@@ -134,6 +135,7 @@ public final class Sasl implements AutoCloseable {
                 enabledMechanisms,
                 config.getForListener(listener, SaslSettings.SASL_SERVER_MAX_RECEIVE_SIZE),
                 config.get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS),
+                config.get(OwnSettings.LEGACY_REQUESTS),
                 clock);
     }
 

@@ -7,6 +7,7 @@ import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.ResponseSlot;
+import dev.odradek.broker.security.sasl.kerberos.GssapiSetup;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
@@ -32,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// After SaslHandshake version 0, tokens are sent as raw frames; from version 1 on, they are
-/// wrapped in SaslAuthenticate. A client that re-authenticates must keep its principal and
-/// mechanism. Source: KIP-43, KIP-152, KIP-368; Kafka 4.3.1 SaslServerAuthenticator.
+/// wrapped in SaslAuthenticate. Clients of Kafka 0.9 send no handshake, and begin with a raw GSSAPI
+/// token. A client that re-authenticates must keep its principal and mechanism. Source: KIP-43,
+/// KIP-152, KIP-368; Kafka 3.9.1 and 4.3.1 SaslServerAuthenticator.
 @OwnedBy("the connection's event loop")
 final class SaslAuthenticator implements Authenticator {
     /// A client that takes longer to authenticate is disconnected.
@@ -45,6 +47,9 @@ final class SaslAuthenticator implements Authenticator {
     /// The first ApiVersions version that includes the client software name and version. Source:
     /// KIP-511.
     private static final int FIRST_VERSION_WITH_SOFTWARE = 3;
+
+    /// The first byte of an initial GSSAPI token, with which no API key begins. Source: KIP-43.
+    private static final byte GSSAPI_TOKEN_TAG = 0x60;
 
     private enum State {
         NEW,
@@ -131,6 +136,8 @@ final class SaslAuthenticator implements Authenticator {
         }
         if (key == ApiKey.SASL_HANDSHAKE.id()) {
             onHandshake(frame, slot);
+        } else if (state == State.NEW && key >> Byte.SIZE == GSSAPI_TOKEN_TAG) {
+            onTokenWithoutHandshake(frame, slot);
         } else {
             slot.close(
                     CloseReason.AUTHENTICATION,
@@ -193,6 +200,21 @@ final class SaslAuthenticator implements Authenticator {
         attempt = new AuthenticationAttempt(connection, mechanism, enabled, request.version() >= 1);
         state = State.TOKENS;
         slot.respond(request.toResponse(response));
+    }
+
+    private void onTokenWithoutHandshake(ByteBuf frame, ResponseSlot slot) {
+        SaslListener.EnabledMechanism gssapi =
+                listener.enabledMechanisms().get(GssapiSetup.MECHANISM);
+        if (gssapi == null || !listener.servesOldClients()) {
+            slot.close(
+                    CloseReason.AUTHENTICATION,
+                    "received a GSSAPI token without a SASL handshake, which requires GSSAPI in"
+                            + " sasl.enabled.mechanisms and odradek.legacy.requests=true");
+            return;
+        }
+        attempt = new AuthenticationAttempt(connection, GssapiSetup.MECHANISM, gssapi, false);
+        state = State.TOKENS;
+        onToken(frame, slot);
     }
 
     private void onToken(ByteBuf frame, ResponseSlot slot) {

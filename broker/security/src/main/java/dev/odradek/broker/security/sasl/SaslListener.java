@@ -16,10 +16,12 @@ import java.util.Map;
 /// @param enabledMechanisms the enabled mechanisms, by name
 /// @param frameBytesMax `sasl.server.max.receive.size`
 /// @param failureDelayMs `connection.failed.authentication.delay.ms`
+/// @param servesOldClients `odradek.legacy.requests`
 record SaslListener(
         Map<String, EnabledMechanism> enabledMechanisms,
         int frameBytesMax,
         int failureDelayMs,
+        boolean servesOldClients,
         Clock clock)
         implements Authenticator.Factory {
 

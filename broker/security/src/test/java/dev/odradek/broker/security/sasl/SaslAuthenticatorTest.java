@@ -40,6 +40,7 @@ import dev.odradek.wire.message.SaslHandshakeResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -138,13 +139,29 @@ class SaslAuthenticatorTest {
                         return true;
                     }
                 };
-        return new SaslListener(
-                        Map.of(
-                                "PLAIN", new EnabledMechanism(plain, sessionMsMax, workers),
-                                "SLOW", new EnabledMechanism(slow, sessionMsMax, workers)),
-                        1000,
-                        DELAY_MS,
-                        clock)
+        return begin(
+                Map.of(
+                        "PLAIN", new EnabledMechanism(plain, sessionMsMax, workers),
+                        "SLOW", new EnabledMechanism(slow, sessionMsMax, workers)),
+                true);
+    }
+
+    /// Starts authentication on a listener whose GSSAPI is PLAIN after the token's first byte.
+    private Authenticator gssapiListener(boolean servesOldClients) {
+        var plain =
+                new PlainServer(
+                        List.of(
+                                new JaasEntry(
+                                        JaasEntry.Module.PLAIN,
+                                        Map.of("user_alice", "alice-secret"))));
+        ServerMechanism gssapi =
+                () -> token -> plain.next(Arrays.copyOfRange(token, 1, token.length));
+        return begin(Map.of("GSSAPI", new EnabledMechanism(gssapi, 0, workers)), servesOldClients);
+    }
+
+    private Authenticator begin(
+            Map<String, EnabledMechanism> mechanisms, boolean servesOldClients) {
+        return new SaslListener(mechanisms, 1000, DELAY_MS, servesOldClients, clock)
                 .begin(
                         connection,
                         new Authenticator.Gate() {
@@ -229,6 +246,10 @@ class SaslAuthenticatorTest {
                 new SaslAuthenticateRequest().authBytes(token.getBytes(UTF_8)));
     }
 
+    private RecordingSlot sendGssapiToken(String content) {
+        return send(Unpooled.buffer().writeByte(0x60).writeBytes(content.getBytes(UTF_8)));
+    }
+
     private RecordingSlot sendMetadata() {
         return send(Apis.METADATA, 9, new MetadataRequest());
     }
@@ -262,6 +283,46 @@ class SaslAuthenticatorTest {
 
         assertThat(slot.body(RawSaslToken.class).token()).isEmpty();
         assertThat(connection.principal()).isEqualTo(new Principal("User", "alice"));
+    }
+
+    @Test
+    void acceptsGssapiWithoutHandshake() {
+        authenticator = gssapiListener(true);
+
+        assertThat(sendGssapiToken(ALICE).body(RawSaslToken.class).token()).isEmpty();
+        assertThat(connection.principal()).isEqualTo(new Principal("User", "alice"));
+    }
+
+    @Test
+    void rejectsInvalidGssapiTokenWithoutHandshake() {
+        authenticator = gssapiListener(true);
+        sendGssapiToken(BOB);
+        tasks.runForMs(DELAY_MS);
+
+        assertThat(events)
+                .singleElement()
+                .asString()
+                .startsWith("rejected: GSSAPI authentication failed");
+    }
+
+    @Test
+    void requiresHandshakeIfGssapiIsDisabled() {
+        assertThat(sendGssapiToken(ALICE).closed).isEqualTo(CloseReason.AUTHENTICATION);
+    }
+
+    @Test
+    void requiresHandshakeIfLegacyRequestsAreDisabled() {
+        authenticator = gssapiListener(false);
+
+        assertThat(sendGssapiToken(ALICE).closed).isEqualTo(CloseReason.AUTHENTICATION);
+    }
+
+    @Test
+    void requiresHandshakeAfterApiVersions() {
+        authenticator = gssapiListener(true);
+        send(Apis.API_VERSIONS, 0, new ApiVersionsRequest());
+
+        assertThat(sendGssapiToken(ALICE).closed).isEqualTo(CloseReason.AUTHENTICATION);
     }
 
     @Test
