@@ -34,8 +34,8 @@ public interface TopicsView {
     /// @param topicId the ID of an existing topic
     List<String> racks(Uuid topicId, int partition);
 
-    /// Returns whether every broker of the cluster can read committed offsets that carry a topic
-    /// ID. Kafka before 3.4.1 fails to load a partition of `__consumer_offsets` that contains one
-    /// (KIP-915).
+    /// Returns whether committed offsets are stored with their topic ID. Kafka 3 never writes that
+    /// record version: lag monitors of its time skip such a record, and Kafka before 3.4.1 fails to
+    /// load the partition of `__consumer_offsets` (KIP-915).
     boolean offsetsCarryTopicIds();
 }

@@ -15,7 +15,7 @@ public final class OffsetRecords {
 
     private OffsetRecords() {}
 
-    /// @param withTopicId false while any broker of the cluster may be unable to read the record
+    /// @param withTopicId false while a broker or a lag monitor may be unable to read the record
     ///   version with topic IDs
     static CoordinatorRecord commit(
             String groupId,

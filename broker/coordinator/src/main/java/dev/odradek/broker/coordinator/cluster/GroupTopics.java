@@ -120,7 +120,7 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
             return image.features()
                     .metadataVersion()
                     .orElse(MetadataVersion.LATEST_PRODUCTION)
-                    .isAtLeast(MetadataVersion.V3_5_IV0);
+                    .isAtLeast(MetadataVersion.V4_0_IV0);
         }
     }
 }
