@@ -125,7 +125,7 @@ public enum ForeignClient {
         }
     };
 
-    private static final String PYTHON = "/usr/bin/python3";
+    static final String PYTHON = "/usr/bin/python3";
     private static final Duration RUN_TIMEOUT = Duration.ofMinutes(4);
 
     /// Returns the codecs that the client supports, including `none`.
@@ -230,7 +230,7 @@ public enum ForeignClient {
                 .toString();
     }
 
-    private static void requireCommand(String tool, String install, String... command) {
+    static void requireCommand(String tool, String install, String... command) {
         try {
             Process process =
                     new ProcessBuilder(command)

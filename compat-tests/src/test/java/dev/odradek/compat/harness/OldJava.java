@@ -19,6 +19,7 @@ import javax.tools.ToolProvider;
 /// need for SASL.
 public final class OldJava {
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");
+    private static final Path SOURCES = Home.checkout().resolve("compat-tests/src/test/java");
     private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(\\d+)");
     private static final int MIN_VERSION = 17;
     private static final int MAX_VERSION = 22;
@@ -77,12 +78,16 @@ public final class OldJava {
     /// Compiles the program again, because the test classes target the Java version that runs the
     /// tests.
     private static Path compiled(Path directory, String mainClass) {
-        Path sources = Home.checkout().resolve("compat-tests/src/test/java");
         Path classes = directory.resolve("old-java");
         String name = mainClass.replace('.', '/');
-        if (Files.exists(classes.resolve(name + ".class"))) {
-            return classes;
+        if (!Files.exists(classes.resolve(name + ".class"))) {
+            compile(SOURCES.resolve(name + ".java"), Home.kafkaClassPath(), classes);
         }
+        return classes;
+    }
+
+    /// Compiles a source file, and the test sources that it uses, into `classes`.
+    static void compile(Path source, String classPath, Path classes) {
         int status =
                 ToolProvider.getSystemJavaCompiler()
                         .run(
@@ -94,15 +99,14 @@ public final class OldJava {
                                 "-proc:none",
                                 "-Xprefer:source",
                                 "-sourcepath",
-                                sources.toString(),
+                                SOURCES.toString(),
                                 "-cp",
-                                Home.kafkaClassPath(),
+                                classPath,
                                 "-d",
                                 classes.toString(),
-                                sources.resolve(name + ".java").toString());
+                                source.toString());
         if (status != 0) {
-            throw new AssertionError(mainClass + " does not compile for Java " + MIN_VERSION);
+            throw new AssertionError(source + " does not compile for Java " + MIN_VERSION);
         }
-        return classes;
     }
 }

@@ -3,6 +3,7 @@ package dev.odradek.compat.security;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.ClientRelease;
@@ -12,6 +13,7 @@ import dev.odradek.compat.harness.ForeignClient;
 import dev.odradek.compat.harness.Kdc;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.OldClient;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Topics;
@@ -144,6 +146,26 @@ class GssapiIT {
         task.put("partitions", "1");
         task.put("max.block.ms", "20000");
         return requireNonNull(ClientRelease.CURRENT.run("Produce", task).get("acknowledged"));
+    }
+
+    /// Kafka 0.9 had no SaslHandshake: its client begins with a GSSAPI token.
+    @Tag("long")
+    @Test
+    void oldClientAuthenticatesWithoutHandshake() throws IOException {
+        assumeTrue(KIND == Kind.ODRADEK, "Kafka 4 rejects this client");
+        Path login =
+                Files.writeString(
+                        node.directory().resolve("client-jaas.conf"),
+                        "KafkaClient {" + jaas("alice", alice, "") + "};");
+        var properties = new HashMap<String, String>();
+        properties.put(CONFIGURATION, kdc.configuration().toString());
+        properties.put("java.security.auth.login.config", login.toString());
+        properties.put("security.protocol", "SASL_PLAINTEXT");
+        properties.put("sasl.kerberos.service.name", "kafka");
+        var old = OldClient.JAVA_0_9.on(node.directory(), clients, "by-old-client", properties);
+
+        assertThat(old.produce(List.of("none"), 1)).containsExactly("0 0 key-0 value-0");
+        assertThat(old.consume(1, 1)).containsExactly("0 0 key-0 value-0");
     }
 
     @Test
