@@ -183,6 +183,8 @@ class LegacyFetchIT {
                     assertThat(kind).isEqualTo(Node.Kind.KAFKA);
                     continue;
                 }
+                // Kafka keeps the records before the fetch offset in a converted wrapper.
+                boolean isPartial = from > 0 && offset == from && previous < 0;
                 previous = message.lastOffset();
                 lines.add(
                         " magic %d %s %s %d at %d"
@@ -190,10 +192,13 @@ class LegacyFetchIT {
                                         message.magic(),
                                         message.compressionType(),
                                         message.timestampType(),
-                                        message.maxTimestamp(),
+                                        isPartial ? -1 : message.maxTimestamp(),
                                         message.lastOffset()));
                 for (var record : message) {
                     record.ensureValid();
+                    if (isPartial && record.offset() < from) {
+                        continue;
+                    }
                     lines.add(
                             "  %d %d %s %s"
                                     .formatted(

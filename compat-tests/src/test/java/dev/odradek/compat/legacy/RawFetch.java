@@ -15,13 +15,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// A Fetch request of version 0 to 3, which Kafka's current classes cannot write.
-record RawFetch(int version, int replicaId, int bytesMax, List<Part> parts) {
+public record RawFetch(int version, int replicaId, int bytesMax, List<Part> parts) {
     static final int MIB = 1 << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    record Part(String topic, int partition, long offset, int bytesMax) {}
+    public record Part(String topic, int partition, long offset, int bytesMax) {}
 
-    record Result(
+    public record Result(
             String topic, int partition, Errors error, long highWatermark, MemoryRecords messages) {
         /// Returns the offset after the highest whole message, or -1 if there is none.
         long nextOffset() {
@@ -34,12 +34,12 @@ record RawFetch(int version, int replicaId, int bytesMax, List<Part> parts) {
         }
     }
 
-    static RawFetch of(int version, String topic, long offset, int bytesMax) {
+    public static RawFetch of(int version, String topic, long offset, int bytesMax) {
         return new RawFetch(
                 version, -1, Integer.MAX_VALUE, List.of(new Part(topic, 0, offset, bytesMax)));
     }
 
-    List<Result> call(Wire wire) throws IOException {
+    public List<Result> call(Wire wire) throws IOException {
         send(wire);
         return receive(wire);
     }

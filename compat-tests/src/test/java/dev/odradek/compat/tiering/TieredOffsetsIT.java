@@ -8,10 +8,14 @@ import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.hostile.Wire;
+import dev.odradek.compat.legacy.RawFetch;
 import dev.odradek.compat.store.AivenPlugin;
 import dev.odradek.compat.store.S3Proxy;
 import dev.odradek.compat.traffic.Topics;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +55,7 @@ class TieredOffsetsIT {
     private final long startMs = System.currentTimeMillis() - 1_000;
 
     @Test
-    void offsetsSurviveReassignment(@TempDir Path root) {
+    void offsetsSurviveReassignment(@TempDir Path root) throws IOException {
         var store =
                 Map.of(
                         "remote.log.storage.system.enable",
@@ -60,7 +64,28 @@ class TieredOffsetsIT {
                         root.toString());
         try (var cluster = Cluster.create("tiered-offsets", Shape.combined(2), settings(store))) {
             run(cluster.of(Kind.ODRADEK).format().start());
+            readAsOldConsumer(cluster.member(2));
         }
+    }
+
+    /// The leader has offsets 1 to 5 only in remote storage.
+    private void readAsOldConsumer(Member leader) throws IOException {
+        List<Integer> timestampsMs = new ArrayList<>();
+        try (var wire = new Wire(leader.node().port())) {
+            Await.until(
+                    "the old consumer has read everything",
+                    () -> {
+                        var fetch =
+                                RawFetch.of(
+                                        3, PARTITION.topic(), 1L + timestampsMs.size(), 1 << 20);
+                        for (var record : fetch.call(wire).getFirst().messages().records()) {
+                            record.ensureValid();
+                            timestampsMs.add((int) (record.timestamp() - startMs));
+                        }
+                        return timestampsMs.size() >= 6;
+                    });
+        }
+        assertThat(timestampsMs).isEqualTo(TIMESTAMPS_MS.subList(1, 7));
     }
 
     @Tag("long")

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// control batches are dropped.
 ///
 /// A large compressed batch becomes several wrapper messages, and a message set may end within a
-/// batch, so memory and time do not depend on the compression ratio.
+/// batch, so memory and time do not depend on the compression ratio. Records before the fetch
+/// offset are dropped even from a wrapper, because some clients would deliver them again.
 public final class DownConverter {
     private static final int WRAPPED_BYTES_MAX = 1024 * 1024;
 
@@ -54,7 +55,6 @@ public final class DownConverter {
     private Compression compression = Compression.NONE;
     private int attributes;
     private boolean isFirst;
-    private boolean skipsEarlierRecords;
 
     // The inner messages of the next wrapper.
     private final ByteBuf wrapped = Unpooled.buffer(0);
@@ -106,8 +106,6 @@ public final class DownConverter {
         }
         compression = batch.compression();
         attributes = magic > 0 && batch.isLogAppendTime() ? BatchLayout.LOG_APPEND_TIME_BIT : 0;
-        // Old clients skip records before their offset only within a wrapper.
-        skipsEarlierRecords = !batch.isCompressed();
         wrappedRecords = 0;
         return (batch.magic() == BatchLayout.MAGIC ? addRecords(batch) : addMessages(batch))
                 && endWrapper();
@@ -177,7 +175,7 @@ public final class DownConverter {
 
     /// Also counts the work for the record.
     private boolean isWanted(long offset, int sizeBytes) {
-        boolean isWanted = offset >= fetchOffset || !skipsEarlierRecords;
+        boolean isWanted = offset >= fetchOffset;
         int work =
                 (BatchLayout.sizeBytesMin(magic) + sizeBytes) / (isWanted ? 1 : SKIPPED_PER_WORK);
         workBytes += work;
@@ -205,8 +203,7 @@ public final class DownConverter {
     private boolean endWrapper() {
         int count = wrappedRecords;
         wrappedRecords = 0;
-        skipsEarlierRecords = true;
-        if (count == 0 || lastOffset < fetchOffset) {
+        if (count == 0) {
             return true;
         }
         int at = writeHeader(messages, lastOffset, attributes | compression.id(), maxTimestamp);

@@ -60,7 +60,7 @@ class DownConverterTest {
                 ByteBuf messages = convert(converter, log, offset, random.nextInt(5_000));
                 assertThat(MemoryRecords.readableRecords(messages.nioBuffer()).batches())
                         .allMatch(message -> message.magic() <= magic);
-                assertThat(actual.addAll(read(messages, magic, offset)))
+                assertThat(actual.addAll(read(messages, magic, 0)))
                         .as("progress with seed %d", seed)
                         .isTrue();
             }
@@ -105,8 +105,8 @@ class DownConverterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"none,3,2", "gzip,3,5", "none,5,0", "gzip,5,0"})
-    void keepsEarlierRecordsOnlyInWrapperWithWantedOnes(String codec, long offset, int count) {
+    @CsvSource({"none,3,2", "gzip,3,2", "none,5,0", "gzip,5,0"})
+    void dropsRecordsBeforeTheFetchOffset(String codec, long offset, int count) {
         var converter = new DownConverter((byte) 1, MIB, MIB);
         converter.begin(offset, MIB);
         converter.add(new RecordBatchView().wrap(zeros(2, codec, 5, 1), 0));

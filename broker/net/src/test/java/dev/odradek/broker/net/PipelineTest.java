@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.CloseReason;
+import dev.odradek.broker.dispatch.DelegatingResponder;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
@@ -30,6 +31,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -184,6 +186,30 @@ class PipelineTest {
         client.send(Apis.FETCH, 12, 2, new FetchRequest());
         client.receive(Apis.FETCH, 12, 2);
         assertThat(System.nanoTime() - throttledNanos).isGreaterThanOrEqualTo(300_000_000);
+    }
+
+    @Test
+    void deferredWorkWaitsForTheThrottleAlsoThroughDelegatingResponder() throws IOException {
+        RawClient client = node.client();
+        client.send(Apis.METADATA, 9, 1, new MetadataRequest());
+        client.send(Apis.METADATA, 9, 2, new MetadataRequest());
+        TestNode.await("both requests have started", () -> waiting.size() == 2);
+        var second =
+                new DelegatingResponder<>(waiting.get(1)) {
+                    @Override
+                    public void send(MetadataResponse response) {
+                        waiting.get(1).send(response);
+                    }
+                };
+        var startedNanos = new CompletableFuture<Long>();
+        second.whenNext(() -> startedNanos.complete(System.nanoTime()));
+
+        long throttledNanos = System.nanoTime();
+        waiting.getFirst().send(new MetadataResponse().throttleTimeMs(300));
+
+        TestNode.await("the deferred work has started", startedNanos::isDone);
+        second.send(new MetadataResponse());
+        assertThat(startedNanos.join() - throttledNanos).isGreaterThanOrEqualTo(300_000_000);
     }
 
     @Test

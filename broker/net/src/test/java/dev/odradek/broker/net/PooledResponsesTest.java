@@ -3,6 +3,7 @@ package dev.odradek.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.net.response.ChannelSocket;
 import dev.odradek.broker.net.response.ResponseBudget;
@@ -21,6 +22,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -75,6 +77,24 @@ class PooledResponsesTest {
 
         client.close();
 
+        TestNode.await("all slices are released", () -> memory.refCnt() == 1);
+    }
+
+    @Test
+    void disconnectsClientThatDoesNotReadScarceRecords() throws IOException {
+        node.slowClient().send(Apis.FETCH, 12, 1, new FetchRequest());
+        TestNode.await("the response is in flight", () -> memory.refCnt() > 1);
+
+        // The connection counts as active until the socket's buffers are full.
+        TestNode.await(
+                "the client is disconnected",
+                () -> {
+                    node.clock.advance(Duration.ofSeconds(11));
+                    node.server.sweep();
+                    return node.server.connectionCount() == 0;
+                });
+
+        assertThat(node.closed(CloseReason.MEMORY)).isOne();
         TestNode.await("all slices are released", () -> memory.refCnt() == 1);
     }
 

@@ -326,7 +326,9 @@ final class FetchInProgress implements PartitionListener {
         FetchResponse response = context.buildResponse(reads.reads(), params.bound());
         if (response.errorCode() == 0) {
             context.countFetch();
-            meters.onResponse(reads.reads(), params.fetcher());
+            if (params.admission().countsAsTraffic()) {
+                meters.onResponse(reads.reads(), params.fetcher());
+            }
         }
         if (queued != null && response.sessionId() != 0) {
             queued.onResponse(reads.bytes()).addTo(response);

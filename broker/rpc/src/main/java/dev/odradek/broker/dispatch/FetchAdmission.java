@@ -32,4 +32,10 @@ public interface FetchAdmission {
 
     /// Takes back the charge for records that are not sent.
     void refund(int sizeBytes);
+
+    /// Whether the admitted records count as outgoing traffic. If not, the caller sends something
+    /// else in their place, and counts that.
+    default boolean countsAsTraffic() {
+        return true;
+    }
 }

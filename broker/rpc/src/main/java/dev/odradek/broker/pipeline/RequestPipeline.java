@@ -69,9 +69,7 @@ public final class RequestPipeline<R extends PendingResponse> {
         this.transport = parts.transport();
         this.observer = parts.observer();
         this.outstanding = new OutstandingRequests<>(parts.budget(), gate);
-        this.throttleTimer =
-                new ThrottleTimer(
-                        connection.loop(), clock, () -> resumeAndStart(ReadGate.Hold.THROTTLED));
+        this.throttleTimer = new ThrottleTimer(connection.loop(), clock, this::onThrottleEnd);
         this.writer = new ResponseWriter<>(this, parts);
         this.flushes = writer.flushes();
     }
@@ -92,7 +90,7 @@ public final class RequestPipeline<R extends PendingResponse> {
     /// for the client to read.
     public boolean isWaiting() {
         R first = outstanding.first();
-        return first != null && !first.isDeferred();
+        return first != null && !(first.isDeferred() && hasUnsentResponses);
     }
 
     /// Whether responses are waiting for the client to read, or for their records.
@@ -184,6 +182,11 @@ public final class RequestPipeline<R extends PendingResponse> {
             gate.hold(ReadGate.Hold.THROTTLED);
             throttleTimer.extend(timeMs);
         }
+    }
+
+    private void onThrottleEnd() {
+        resumeAndStart(ReadGate.Hold.THROTTLED);
+        beginNextResponse();
     }
 
     private void resumeAndStart(ReadGate.Hold hold) {
@@ -279,11 +282,13 @@ public final class RequestPipeline<R extends PendingResponse> {
         }
     }
 
-    /// Builds a large response whose construction was deferred, if it is first in the queue and the
-    /// transport has room for it.
+    /// Builds a large response whose construction was deferred, if it is first in the queue, the
+    /// transport has room for it, and the client is not throttled.
     void beginNextResponse() {
         R first = outstanding.first();
-        if (first != null && first.isDeferred() && (isClosing || !hasUnsentResponses)) {
+        if (first != null
+                && first.isDeferred()
+                && (isClosing || !(hasUnsentResponses || gate.isHeld(ReadGate.Hold.THROTTLED)))) {
             first.runDeferred();
         }
     }

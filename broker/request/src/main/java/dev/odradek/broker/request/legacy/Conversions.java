@@ -55,7 +55,7 @@ final class Conversions implements AutoCloseable {
 
     /// Returns the size of the largest batch or record of which a task may keep a few copies.
     int batchBytesMax() {
-        return Math.clamp(limitBytes / 4 / workers, 1, 128 << 20);
+        return Math.clamp(limitBytes / 4, 1, 1 << 30);
     }
 
     /// Returns the size at which a task should end its result, if it has the choice.

@@ -8,19 +8,32 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 
 /// Serves Fetch versions 0 to 3, whose clients know only the message formats 0 and 1.
 ///
 /// @param allowsConversion whether the configuration of a topic allows down-conversion
+/// @param scarceLoans permits to queue for a worker with scarce memory of tiered storage
 record FetchAdapter(
         RequestHandler<FetchRequest, FetchResponse> delegate,
         PartitionLookup lookup,
         Predicate<String> allowsConversion,
         Conversions conversions,
         ColdReads coldReads,
-        Clock clock)
+        Clock clock,
+        Semaphore scarceLoans)
         implements Adapter<FetchRequest, FetchResponse> {
+    FetchAdapter(
+            RequestHandler<FetchRequest, FetchResponse> delegate,
+            PartitionLookup lookup,
+            Predicate<String> allowsConversion,
+            Conversions conversions,
+            ColdReads coldReads,
+            Clock clock) {
+        this(delegate, lookup, allowsConversion, conversions, coldReads, clock, new Semaphore(1));
+    }
+
     @Override
     public void handle(
             RequestContext context, FetchRequest request, Responder<FetchResponse> responder) {

@@ -40,6 +40,7 @@ final class FetchedPartition {
     private final Conversions conversions;
     private PartitionData response = new PartitionData();
     private @Nullable ReleasableRecords stored;
+    private SkippedOffsets.@Nullable Origin origin;
     private boolean hasSkipped;
     private int records;
 
@@ -60,6 +61,20 @@ final class FetchedPartition {
     /// The next read, which starts after the batches that were skipped.
     FetchPartition request() {
         return request;
+    }
+
+    /// Null for a follower, or if the partition was not hosted when the fetch started.
+    SkippedOffsets.@Nullable Origin origin() {
+        return origin;
+    }
+
+    void origin(SkippedOffsets.Origin value) {
+        origin = value;
+    }
+
+    /// Whether the batches hold memory that other readers of tiered storage need.
+    boolean hasScarceLoan() {
+        return stored instanceof RemoteRecords remote && remote.isScarce();
     }
 
     PartitionData response() {

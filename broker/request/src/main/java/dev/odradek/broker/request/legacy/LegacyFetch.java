@@ -58,6 +58,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
     private final Map<FetchKey, FetchedPartition> partitions = new LinkedHashMap<>();
     private final Runnable conversion = this::convert;
     private final Runnable onClosed = this::onClosed;
+    private SkippedOffsets skipped = new SkippedOffsets();
     private List<FetchedPartition> order = List.of();
     private long deadlineMs;
     private int readBytes;
@@ -66,6 +67,8 @@ final class LegacyFetch implements Responder<FetchResponse> {
     private boolean isLastRead;
     // False if nothing was read, as when a quota denies the fetch.
     private boolean hasHadTurn;
+    private boolean hasLoanPermit;
+    private boolean hasReturnedLoans;
     private boolean completed;
 
     LegacyFetch(
@@ -95,6 +98,12 @@ final class LegacyFetch implements Responder<FetchResponse> {
             // client that reconnects for each fetch.
             int fallback = hasHardLimit ? (int) (context.receivedNanos() % LARGE_PRIME) : 0;
             order = FetchRotation.of(context.connection()).order(partitions, fallback);
+            skipped = SkippedOffsets.onFetch(context.connection());
+            for (FetchedPartition partition : order) {
+                if (!isFollower() && find(partition) instanceof Partition hosted) {
+                    skipped.resume(partition, hosted);
+                }
+            }
             deadlineMs = adapter.clock().monotonicMs() + request.maxWaitMs();
             context.connection().whenClosed(onClosed);
             read(order);
@@ -119,7 +128,12 @@ final class LegacyFetch implements Responder<FetchResponse> {
                                     .topic(partition.key().topic())
                                     .partitions(List.of(partition.request())));
         }
-        adapter.handleAsCurrent(context, current, this);
+        adapter.handleAsCurrent(
+                isFollower()
+                        ? context
+                        : context.admittedBy(new UncountedReads(context.fetchAdmission())),
+                current,
+                this);
         responder.frameProgress().recordWork(adapter.clock().nanoTime() - startNanos);
     }
 
@@ -201,8 +215,30 @@ final class LegacyFetch implements Responder<FetchResponse> {
         }
         if (order.stream().allMatch(partition -> partition.stored() == null)) {
             respond();
-        } else if (!adapter.conversions().submit(conversion)) {
+        } else {
+            submit();
+        }
+    }
+
+    /// Only one queued fetch keeps scarce loans, so that both old and current consumers of tiered
+    /// records make progress. The others read again at their turn.
+    private void submit() {
+        List<FetchedPartition> borrowers =
+                order.stream().filter(FetchedPartition::hasScarceLoan).toList();
+        hasLoanPermit = !borrowers.isEmpty() && adapter.scarceLoans().tryAcquire();
+        hasReturnedLoans = !borrowers.isEmpty() && !hasLoanPermit;
+        if (hasReturnedLoans) {
+            borrowers.forEach(FetchedPartition::releaseStored);
+        }
+        if (!adapter.conversions().submit(conversion)) {
             closeConnection("the node is shutting down");
+        }
+    }
+
+    private void releaseLoanPermit() {
+        if (hasLoanPermit) {
+            hasLoanPermit = false;
+            adapter.scarceLoans().release();
         }
     }
 
@@ -218,6 +254,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
 
     /// Called on a worker.
     private void convert() {
+        releaseLoanPermit();
         if (!bugs.run(ACTIVITY, this::convertPartitions)) {
             onLoop(this::onBug);
         }
@@ -238,7 +275,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 partition.convert(converter, Math.max(0, request.maxBytes()) - sizeBytes);
                 sizeBytes += partition.sizeBytes();
                 if (partition.isSkipping() && sizeBytes == 0) {
-                    // It keeps its turn: the next fetch would start at the same offset again.
+                    // It keeps its turn: the next fetch may start at the same offset again.
                     break;
                 }
             }
@@ -251,11 +288,14 @@ final class LegacyFetch implements Responder<FetchResponse> {
     private void onConverted(long nanos) {
         responder.frameProgress().recordWork(nanos);
         order.forEach(FetchedPartition::releaseStored);
+        order.forEach(skipped::remember);
         List<FetchedPartition> skipping =
                 order.stream().filter(FetchedPartition::isSkipping).toList();
         boolean readsOn =
-                !skipping.isEmpty()
-                        || (!isLastRead && order.stream().anyMatch(FetchedPartition::hasSkipped));
+                !skipping.stream().allMatch(skipped::willResume)
+                        || (!isLastRead
+                                && (hasReturnedLoans
+                                        || order.stream().anyMatch(FetchedPartition::hasSkipped)));
         // A follower's offset acknowledges records, so only the follower may advance it.
         if (readsOn && sizeBytes == 0 && !isFollower()) {
             isLastRead = remainingMs() == 0;
@@ -280,11 +320,21 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 topics.add(new FetchableTopicResponse().topic(key.topic()));
             }
             topics.getLast().partitions().add(partition.response());
-            if (partition.records() > 0 && find(partition) instanceof Partition hosted) {
-                hosted.meters().markNow(Traffic.FETCH_CONVERSIONS, partition.records());
+            if (partition.sizeBytes() > 0 && find(partition) instanceof Partition hosted) {
+                count(partition, hosted);
             }
         }
         complete(() -> responder.send(new FetchResponse().responses(topics)));
+    }
+
+    private void count(FetchedPartition sent, Partition hosted) {
+        if (sent.records() > 0) {
+            hosted.meters().markNow(Traffic.FETCH_CONVERSIONS, sent.records());
+        }
+        if (!isFollower()) {
+            hosted.meters().markNow(Traffic.BYTES_OUT, sent.sizeBytes());
+            hosted.traffic().onConsumerRead(sent.sizeBytes());
+        }
     }
 
     private boolean isFollower() {
@@ -335,6 +385,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
     private void complete(Runnable outcome) {
         if (!completed) {
             completed = true;
+            releaseLoanPermit();
             context.connection().removeCloseListener(onClosed);
             outcome.run();
         }

@@ -130,14 +130,83 @@ class FetchAdapterTest {
     }
 
     @Test
-    void readsPastMarkersBesideBusyPartitionWithoutTimeToWait() {
+    void stopsSkippingAtTheDeadlineAndResumesBesideBusyPartition() {
         append(0, batch("a"));
         appendMarkers(1, 50);
         append(1, batch("b"));
 
-        assertThat(fetch(2, request(200, 0, 0).maxWaitMs(0)).first().offsets()).containsExactly(0L);
-        assertThat(fetch(2, request(200, 0, 0).maxWaitMs(0)).results().get(1).offsets())
-                .containsExactly(50L);
+        int polls = 1;
+        while (fetch(2, request(200, 0, 0).maxWaitMs(0)).results().get(1).offsets().isEmpty()) {
+            assertThat(polls++).isLessThan(50);
+        }
+        assertThat(polls).isGreaterThan(2);
+    }
+
+    @Test
+    void firstFetchOfConnectionSkipsPastTheDeadline() {
+        appendMarkers(0, 50);
+        append(0, batch("a"));
+
+        assertThat(fetch(2, request(200, 0).maxWaitMs(0)).first().offsets()).containsExactly(50L);
+    }
+
+    @Test
+    void skipsMarkersOnceForEachOffsetAndLeaderEpoch() {
+        appendMarkers(0, 5);
+
+        assertThat(readsBatchesAt(1)).isTrue();
+        assertThat(readsBatchesAt(1)).isFalse();
+        assertThat(readsBatchesAt(0)).isTrue();
+        assertThat(readsBatchesAt(0)).isFalse();
+        partitions.getFirst().apply(TestLogs.registration(1, 1, List.of(1), List.of(1)));
+        assertThat(readsBatchesAt(0)).isTrue();
+    }
+
+    @Test
+    void countsOnlyTheSentBytesAsTraffic() {
+        appendMarkers(0, 3);
+        append(0, batch("a"));
+
+        int sentBytes = fetch(3, request(1, 0)).first().messages().sizeInBytes();
+
+        assertThat(logs.meters().traffic(Traffic.BYTES_OUT).count())
+                .isPositive()
+                .isEqualTo(sentBytes);
+    }
+
+    @Test
+    void batchLimitIsFractionOfTheHeap() {
+        try (var large = new Conversions(tasks, "large", 8_192L * MIB)) {
+            assertThat(large.batchBytesMax()).isEqualTo(256 * MIB);
+        }
+    }
+
+    @Test
+    void onlyOneQueuedFetchKeepsScarceLoan() {
+        ByteBuf batch = zeros(Compression.NONE, 1_000);
+        partitions.set(
+                1,
+                logs.tiered(
+                        3,
+                        10,
+                        (_, _, _, _, _) -> new RemoteRead.Found(new Pages(batch), List.of())));
+        conversions.hold(MIB);
+        Call abandoned = fetch(3, request(MIB, 0, 0));
+        connection.closed();
+        assertThat(abandoned.results()).isEmpty();
+        List<Call> calls = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            connection = connect();
+            calls.add(fetch(3, request(MIB, 0, 0)));
+        }
+        assertThat(remoteLoans).isOne();
+
+        conversions.release(MIB);
+        tasks.runDue();
+
+        for (Call call : calls) {
+            assertThat(call.results().get(1).offsets()).containsExactly(0L);
+        }
     }
 
     @Test
@@ -279,7 +348,9 @@ class FetchAdapterTest {
         }
 
         assertThat(calls).filteredOn(call -> call.response != null).hasSize(8);
-        assertThat(conversions.isScarce()).isTrue();
+        assertThat(requireNonNull(calls.getFirst().response).responses().getFirst().partitions())
+                .allMatch(
+                        data -> data.records() instanceof ConvertedRecords held && held.isScarce());
         for (Call call : calls) {
             assertThat(call.first().offsets()).containsExactly(0L);
             tasks.runDue();
@@ -459,6 +530,12 @@ class FetchAdapterTest {
         return new FetchRequest().minBytes(1).maxWaitMs(WAIT_MS).topics(List.of(topic));
     }
 
+    private boolean readsBatchesAt(long offset) {
+        long before = quota.readBytes;
+        assertThat(fetch(3, request(MIB, offset).maxWaitMs(0)).first().offsets()).isEmpty();
+        return quota.readBytes > before;
+    }
+
     private ErrorCode errorAt(long offset) {
         return fetch(3, request(MIB, offset)).first().error();
     }
@@ -546,6 +623,7 @@ class FetchAdapterTest {
     private static final class Quota implements FetchAdmission {
         private boolean isDenied;
         private long chargedBytes;
+        private long readBytes;
 
         @Override
         public boolean isDenied() {
@@ -555,6 +633,7 @@ class FetchAdapterTest {
         @Override
         public boolean tryCharge(int sizeBytes) {
             chargedBytes += sizeBytes;
+            readBytes += sizeBytes;
             return true;
         }
 
@@ -585,7 +664,7 @@ class FetchAdapterTest {
 
         @Override
         public boolean isScarce() {
-            return false;
+            return true;
         }
 
         @Override
