@@ -66,6 +66,11 @@ final class Conversions implements AutoCloseable {
                 SHARE_BYTES_MAX);
     }
 
+    /// Returns the size at which a task must end its result, even if the client then has to retry.
+    long resultBytesMax() {
+        return limitBytes / workers;
+    }
+
     /// Queues a task. The requests in flight bound the queue, because each has at most one task.
     ///
     /// @return false if the node is stopping; the task then never runs

@@ -85,7 +85,7 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
         long startedNanos = adapter.clock().nanoTime();
         sets.forEach(
                 (partition, set) -> set.data().records(convertAndRelease(partition, set.bytes())));
-        heldBytes = batches.stream().mapToLong(ByteBuf::capacity).sum();
+
         adapter.conversions().hold(heldBytes);
         long nanos = adapter.clock().nanoTime() - startedNanos;
         responder.frameProgress().recordConversion(nanos, heldBytes);
@@ -97,9 +97,12 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
     private RecordBytes convertAndRelease(Partition partition, ByteBuf set) {
         try {
             // A producer with acks=0 may disconnect as soon as it has sent its records.
-            return context.connection().isOpen() || request.acks() == 0
+            boolean isWanted = context.connection().isOpen() || request.acks() == 0;
+            // The producer retries the partitions that do not fit.
+            boolean fits = heldBytes < adapter.conversions().resultBytesMax();
+            return isWanted && fits
                     ? convert(partition, set)
-                    : new SkippedRecords(ErrorCode.REQUEST_TIMED_OUT);
+                    : skip(partition, ErrorCode.REQUEST_TIMED_OUT, 0);
         } catch (RejectedMessagesException e) {
             // The response has no field for the reason.
             log.debug(
@@ -124,7 +127,12 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
                         BatchLayout.HEADER_BYTES
                                 + Math.min(set.readableBytes(), rules.batchBytesMax()));
         batches.add(batch);
-        int count = UpConversion.convert(set, rules, batch);
+        int count;
+        try {
+            count = UpConversion.convert(set, rules, batch);
+        } finally {
+            heldBytes += batch.capacity();
+        }
         if (!batch.isReadable()) {
             partition.meters().recordAppend(0, 0, context.receivedNanos());
             return new SkippedRecords(ErrorCode.NONE);

@@ -22,6 +22,12 @@ import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.broker.request.ScriptedCoordinator;
 import dev.odradek.broker.request.produce.ProduceHandler;
+import dev.odradek.broker.security.acl.Action;
+import dev.odradek.broker.security.acl.Authorization;
+import dev.odradek.broker.security.acl.Authorizer;
+import dev.odradek.broker.security.acl.Client;
+import dev.odradek.metadata.AclOperation;
+import dev.odradek.metadata.ResourceType;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
@@ -61,7 +67,7 @@ class ProduceAdapterTest {
     private final Conversions conversions = new Conversions(tasks, "conversion", HEAP_BYTES);
     private final ByteBuf set = messages(1);
     private final List<PartitionProduceData> sent = new ArrayList<>();
-    private final RequestHandler<ProduceRequest, ProduceResponse> adapter = newAdapter();
+    private final RequestHandler<ProduceRequest, ProduceResponse> adapter = adapt(newHandler());
 
     @AfterEach
     void checkReleased() {
@@ -107,6 +113,33 @@ class ProduceAdapterTest {
 
         assertThat(errors(response))
                 .containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.NONE);
+    }
+
+    @Test
+    void leavesPartitionsBeyondMemoryLimitToRetry() {
+        leaderless.apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
+        while (set.readableBytes() < HEAP_BYTES / 8) {
+            set.writeBytes(set.copy());
+        }
+
+        assertThat(errors(start(1, LED, LEADERLESS)))
+                .containsExactly(ErrorCode.NONE, ErrorCode.REQUEST_TIMED_OUT);
+        assertThat(errors(start(1, LEADERLESS))).containsExactly(ErrorCode.NONE);
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // A guarded handler serves the same API.
+    void needsNoWorkerForUnauthorizedClient() {
+        var authorization =
+                Authorization.custom(
+                        _ -> new DenyAll(), Map.of(), new TestCluster().view()::image, () -> false);
+        var guarded =
+                (RequestHandler<ProduceRequest, ProduceResponse>)
+                        authorization.guard(List.of(newHandler())).getFirst();
+        conversions.close();
+
+        assertThat(errors(connection.start(adapt(guarded), 2, request(1, LED))))
+                .containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     }
 
     @Test
@@ -196,7 +229,10 @@ class ProduceAdapterTest {
                     .add(new PartitionProduceData().index(index).records(new BufferedRecords(set)));
         }
         sent.addAll(topic.partitionData());
-        return new ProduceRequest().acks((short) acks).timeoutMs(1_000).topicData(List.of(topic));
+        return new ProduceRequest()
+                .acks((short) acks)
+                .timeoutMs(1_000)
+                .topicData(new ArrayList<>(List.of(topic)));
     }
 
     private static List<ErrorCode> errors(CapturingResponder<ProduceResponse> response) {
@@ -217,22 +253,26 @@ class ProduceAdapterTest {
                                 .buffer());
     }
 
-    private RequestHandler<ProduceRequest, ProduceResponse> newAdapter() {
-        PartitionLookup lookup =
-                (_, _, index, _) ->
-                        index == OFFLINE
-                                ? new PartitionLookup.NotHosted(ErrorCode.KAFKA_STORAGE_ERROR)
-                                : new PartitionLookup.Found(index == LED ? led : leaderless);
+    private RequestHandler<ProduceRequest, ProduceResponse> adapt(
+            RequestHandler<ProduceRequest, ProduceResponse> current) {
+        return ProduceAdapter.around(current, lookup(), conversions, new TickingClock());
+    }
+
+    private PartitionLookup lookup() {
+        return (_, _, index, _) ->
+                index == OFFLINE
+                        ? new PartitionLookup.NotHosted(ErrorCode.KAFKA_STORAGE_ERROR)
+                        : new PartitionLookup.Found(index == LED ? led : leaderless);
+    }
+
+    private ProduceHandler newHandler() {
+        PartitionLookup lookup = lookup();
         var cluster = new TestCluster();
-        var handler =
-                new ProduceHandler(
-                        lookup,
-                        new BatchAppender(
-                                logs.clock(), UnpooledByteBufAllocator.DEFAULT, () -> true),
-                        new CurrentLeaders(cluster.view(), lookup),
-                        new ScriptedCoordinator()
-                                .verifier(cluster, tasks, new SimClock(), Map.of()));
-        return ProduceAdapter.around(handler, lookup, conversions, new TickingClock());
+        return new ProduceHandler(
+                lookup,
+                new BatchAppender(logs.clock(), UnpooledByteBufAllocator.DEFAULT, () -> true),
+                new CurrentLeaders(cluster.view(), lookup),
+                new ScriptedCoordinator().verifier(cluster, tasks, new SimClock(), Map.of()));
     }
 
     private static final class TickingClock implements Clock {
@@ -270,5 +310,22 @@ class ProduceAdapterTest {
 
         @Override
         public void closeConnection(String reason) {}
+    }
+
+    private static final class DenyAll implements Authorizer {
+        @Override
+        public boolean allows(Client client, Action action) {
+            return false;
+        }
+
+        @Override
+        public boolean allowsAny(Client client, AclOperation operation, ResourceType resource) {
+            return false;
+        }
+
+        @Override
+        public long changeCount() {
+            return 0;
+        }
     }
 }
