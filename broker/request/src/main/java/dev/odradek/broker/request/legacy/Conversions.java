@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 final class Conversions implements AutoCloseable {
-    private static final int PROCESSORS_PER_WORKER = 4;
+    private static final int PROCESSORS_PER_WORKER = 2;
     private static final long HEAP_BYTES_PER_WORKER = 512L << 20;
 
     /// A result may take this fraction of the free memory, so that hundreds of unread results do

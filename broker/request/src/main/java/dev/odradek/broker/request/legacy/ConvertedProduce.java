@@ -26,7 +26,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,13 +37,17 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
     private static final Logger log = LoggerFactory.getLogger(ConvertedProduce.class);
     private static final BugLog bugs = new BugLog(log);
 
+    /// After this time, the remaining partitions wait behind the requests of other producers.
+    private static final long TURN_NANOS = 20_000_000;
+
     private final ProduceAdapter adapter;
     private final RequestContext context;
     private final ProduceRequest request;
     private final Responder<ProduceResponse> responder;
-    private final Map<Partition, MessageSet> sets = new LinkedHashMap<>();
+    private final SequencedMap<Partition, MessageSet> sets = new LinkedHashMap<>();
     private final List<ByteBuf> batches = new ArrayList<>();
     private long heldBytes;
+    private long conversionNanos;
 
     private record MessageSet(PartitionProduceData data, ByteBuf bytes) {}
 
@@ -69,40 +73,49 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
 
     void start() {
         if (sets.isEmpty()) {
-            append(0);
+            append();
             return;
         }
         // The connection may close, and release its frame, before the worker has finished.
         sets.values().forEach(set -> set.bytes().retain());
         delayed();
-        if (!adapter.conversions().submit(this::convertAll)) {
+        awaitTurn();
+    }
+
+    private void awaitTurn() {
+        if (!adapter.conversions().submit(this::takeTurn)) {
             sets.values().forEach(set -> set.bytes().release());
             closeConnection("the node is stopping");
         }
     }
 
-    private void convertAll() {
+    /// Keeps the worker while memory is scarce. Otherwise waiting requests could hold all of it,
+    /// and none would get another turn.
+    private void takeTurn() {
         long startedNanos = adapter.clock().nanoTime();
-        sets.forEach(
-                (partition, set) -> set.data().records(convertAndRelease(partition, set.bytes())));
-
-        adapter.conversions().hold(heldBytes);
-        long nanos = adapter.clock().nanoTime() - startedNanos;
-        responder.frameProgress().recordConversion(nanos, heldBytes);
-        if (!context.loop().tryExecute(() -> append(nanos))) {
+        long nanos;
+        do {
+            var next = sets.pollFirstEntry();
+            MessageSet set = next.getValue();
+            set.data().records(convertAndRelease(next.getKey(), set.bytes()));
+            nanos = adapter.clock().nanoTime() - startedNanos;
+        } while (!sets.isEmpty() && (nanos < TURN_NANOS || adapter.conversions().isScarce()));
+        conversionNanos += nanos;
+        if (!sets.isEmpty()) {
+            awaitTurn();
+            return;
+        }
+        responder.frameProgress().recordConversion(conversionNanos, heldBytes);
+        if (!context.loop().tryExecute(this::append)) {
             releaseBatches();
         }
     }
 
     private RecordBytes convertAndRelease(Partition partition, ByteBuf set) {
         try {
-            // A producer with acks=0 may disconnect as soon as it has sent its records.
-            boolean isWanted = context.connection().isOpen() || request.acks() == 0;
             // The producer retries the partitions that do not fit.
             boolean fits = heldBytes < adapter.conversions().resultBytesMax();
-            return isWanted && fits
-                    ? convert(partition, set)
-                    : skip(partition, ErrorCode.REQUEST_TIMED_OUT, 0);
+            return fits ? convert(partition, set) : skip(partition, ErrorCode.REQUEST_TIMED_OUT, 0);
         } catch (RejectedMessagesException e) {
             // The response has no field for the reason.
             log.debug(
@@ -132,6 +145,7 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
             count = UpConversion.convert(set, rules, batch);
         } finally {
             heldBytes += batch.capacity();
+            adapter.conversions().hold(batch.capacity());
         }
         if (!batch.isReadable()) {
             partition.meters().recordAppend(0, 0, context.receivedNanos());
@@ -152,7 +166,7 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
         return new SkippedRecords(error);
     }
 
-    private void append(long conversionNanos) {
+    private void append() {
         try {
             recordWork(conversionNanos);
             adapter.delegate().handle(context, request, this);

@@ -49,7 +49,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every test also checks that all buffers are released.
 class ProduceAdapterTest {
@@ -57,7 +57,7 @@ class ProduceAdapterTest {
     private static final int LEADERLESS = 1;
     private static final int OFFLINE = 2;
     private static final long HEAP_BYTES = 1 << 20;
-    private static final long TICK_NANOS = 7;
+    private static final long TICK_NANOS = 70_000_000;
 
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(3));
     private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
@@ -143,6 +143,24 @@ class ProduceAdapterTest {
     }
 
     @Test
+    void slowRequestLetsOthersConvertBetweenItsPartitions() {
+        leaderless.apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
+        List<Long> convertedBefore = new ArrayList<>();
+
+        var response =
+                startAndMeanwhile(
+                        () ->
+                                conversions.submit(() ->
+                                        convertedBefore.add(count(Traffic.PRODUCE_CONVERSIONS))),
+                        1,
+                        LED,
+                        LEADERLESS);
+
+        assertThat(convertedBefore).containsExactly(2L);
+        assertThat(errors(response)).containsExactly(ErrorCode.NONE, ErrorCode.NONE);
+    }
+
+    @Test
     void rejectsRepeatedPartition() {
         assertThat(errors(start(1, LED, LED)))
                 .containsExactly(ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_REQUEST);
@@ -172,12 +190,12 @@ class ProduceAdapterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 2", "1, 0"})
-    void appendsAfterDisconnectOnlyWithoutAcks(int acks, long endOffset) {
+    @ValueSource(ints = {0, 1, -1})
+    void appendsWhatArrivedBeforeADisconnect(int acks) {
         startAndMeanwhile(
                 () -> connection.state().loop().execute(connection.state()::closed), acks, LED);
 
-        assertThat(led.log().logEndOffset()).isEqualTo(endOffset);
+        assertThat(led.log().logEndOffset()).isEqualTo(2);
     }
 
     @Test
