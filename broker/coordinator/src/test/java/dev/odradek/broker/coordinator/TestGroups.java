@@ -30,7 +30,7 @@ public final class TestGroups {
 
     public static CoordinatorRuntime<GroupCoordinatorShard> open(
             BrokerConfig config, SimClock clock, SimTasks tasks, long seed, ClusterImage image) {
-        var groupTopics = new GroupTopics();
+        var groupTopics = new GroupTopics(true);
         groupTopics.onImage(new ImageDelta(image), image);
         var meters = new GroupMeters(clock);
         var cluster =

@@ -27,7 +27,7 @@ public final class TestShares {
                         .partition(topicId, 1, 1, List.of(1))
                         .view()
                         .image();
-        var topics = new GroupTopics();
+        var topics = new GroupTopics(true);
         topics.onImage(new ImageDelta(image), image);
         return ShareCoordinator.open(
                 BrokerConfig.of(

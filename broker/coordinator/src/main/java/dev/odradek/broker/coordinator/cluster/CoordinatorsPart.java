@@ -10,6 +10,7 @@ import dev.odradek.broker.config.ConsumerGroupConfig;
 import dev.odradek.broker.config.StreamsGroupConfig;
 import dev.odradek.broker.config.table.GroupSettings;
 import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.coordinator.CoordinatorMetrics;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.EndOffsets;
@@ -58,7 +59,7 @@ public final class CoordinatorsPart implements NodePart {
     private final Partitions partitions;
     private final PartitionLookup lookup;
     private final int requestTimeoutMs;
-    private final GroupTopics groupTopics = new GroupTopics();
+    private final GroupTopics groupTopics;
     private final TopicCreation topicCreation;
     private final ShareCoordinator shares;
     private final ShareStates shareStates;
@@ -95,6 +96,7 @@ public final class CoordinatorsPart implements NodePart {
         BrokerConfig config = node.config();
         ControllerClient controller = membership.controller();
         this.node = node;
+        this.groupTopics = new GroupTopics(config.get(OwnSettings.LEGACY_REQUESTS));
         this.partitions = replication.partitions();
         this.lookup = replication.lookup();
         this.requestTimeoutMs = config.get(NodeSettings.REQUEST_TIMEOUT_MS);

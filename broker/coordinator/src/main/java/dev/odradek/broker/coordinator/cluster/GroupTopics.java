@@ -22,7 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// coordinators are notified of leadership changes. Read on any thread; updated on the metadata
 /// queue.
 public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier<TopicsView> {
-    private volatile View view = new View(ClusterImage.EMPTY, 0, 0);
+    private final MetadataVersion topicIdsSince;
+    private volatile View view;
+
+    /// @param servesOldClients whether lag monitors from the time of Kafka 3 may read the offsets
+    public GroupTopics(boolean servesOldClients) {
+        topicIdsSince = servesOldClients ? MetadataVersion.V4_0_IV0 : MetadataVersion.V3_5_IV0;
+        view = new View(ClusterImage.EMPTY, 0, 0, topicIdsSince);
+    }
 
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
@@ -41,7 +48,8 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
                 new View(
                         image,
                         contentChanged ? version : view.contentVersion(),
-                        hasNew ? version : view.newestTopicVersion());
+                        hasNew ? version : view.newestTopicVersion(),
+                        topicIdsSince);
     }
 
     /// Leaders and the ISR change often, and do not concern groups.
@@ -70,7 +78,11 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
         return view.image().features();
     }
 
-    private record View(ClusterImage image, long contentVersion, long newestTopicVersion)
+    private record View(
+            ClusterImage image,
+            long contentVersion,
+            long newestTopicVersion,
+            MetadataVersion topicIdsSince)
             implements TopicsView {
         @Override
         public long version() {
@@ -120,7 +132,7 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
             return image.features()
                     .metadataVersion()
                     .orElse(MetadataVersion.LATEST_PRODUCTION)
-                    .isAtLeast(MetadataVersion.V4_0_IV0);
+                    .isAtLeast(topicIdsSince);
         }
     }
 }

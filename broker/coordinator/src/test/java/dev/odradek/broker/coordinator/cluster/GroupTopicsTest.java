@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.Provenance;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import dev.odradek.wire.metadata.PartitionRecord;
 import dev.odradek.wire.metadata.RegisterBrokerRecord;
@@ -16,11 +18,13 @@ import dev.odradek.wire.metadata.TopicRecord;
 import dev.odradek.wire.metadata.UnfenceBrokerRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GroupTopicsTest {
     private static final Uuid ID = new Uuid(1, 1);
 
-    private final GroupTopics topics = new GroupTopics();
+    private final GroupTopics topics = new GroupTopics(true);
     private ClusterImage image = ClusterImage.EMPTY;
 
     private boolean changesContent(Message record) {
@@ -54,5 +58,28 @@ class GroupTopicsTest {
                 .isTrue();
         assertThat(changesContent(new RegisterBrokerRecord().brokerId(1).rack("b"))).isTrue();
         assertThat(changesContent(new RemoveTopicRecord().topicId(ID))).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, V3_9_IV0, false",
+        "true, V4_0_IV0, true",
+        "false, V3_4_IV0, false",
+        "false, V3_9_IV0, true"
+    })
+    void offsetsCarryTopicIdsOnlyIfAllReadersKnowThem(
+            boolean servesOldClients, MetadataVersion level, boolean expected) {
+        var configured = new GroupTopics(servesOldClients);
+        var delta = new ImageDelta(image);
+        delta.replay(
+                VersionedRecord.of(
+                        new FeatureLevelRecord()
+                                .name(MetadataVersion.FEATURE_NAME)
+                                .featureLevel(level.level()),
+                        0));
+
+        configured.onImage(delta, delta.apply(new Provenance(1, 0, 0)));
+
+        assertThat(configured.get().offsetsCarryTopicIds()).isEqualTo(expected);
     }
 }
