@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 final class Conversions implements AutoCloseable {
     private static final int PROCESSORS_PER_WORKER = 2;
+
+    /// In the worst case, a worker needs an eighth of the heap.
+    private static final int WORKERS_MAX = 4;
+
     private static final long HEAP_BYTES_PER_WORKER = 512L << 20;
 
     /// A result may take this fraction of the free memory, so that hundreds of unread results do
@@ -48,7 +52,7 @@ final class Conversions implements AutoCloseable {
                 Math.clamp(
                         heapBytes / HEAP_BYTES_PER_WORKER,
                         1,
-                        Math.max(1, tasks.processors() / PROCESSORS_PER_WORKER));
+                        Math.clamp(tasks.processors() / PROCESSORS_PER_WORKER, 1, WORKERS_MAX));
         this.pool = tasks.pool(name, workers);
         this.limitBytes = heapBytes / 8;
     }
