@@ -7,7 +7,6 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
-import dev.odradek.wire.record.RecordBatchView;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,15 +71,12 @@ final class RegistryWorkload implements Workload {
                             each.log(),
                             history.endOffset(),
                             committed,
-                            this::onCommitted);
+                            history::append);
+                    // A new leader may commit a batch that its predecessor wrote.
+                    newestEpoch = each.leadership().epoch();
                 }
             }
         }
-    }
-
-    private void onCommitted(RecordBatchView batch) {
-        newestEpoch = batch.partitionLeaderEpoch();
-        history.append(batch);
     }
 
     private List<ClusterNode> brokers() {
