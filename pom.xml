@@ -44,6 +44,7 @@
     <module>broker/schema</module>
     <module>broker/registry</module>
     <module>broker/plugin</module>
+    <module>broker/mirror</module>
     <module>broker</module>
     <module>testing</module>
     <module>tools</module>

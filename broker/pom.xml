@@ -24,6 +24,7 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-plugin</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-registry</artifactId></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-mirror</artifactId></dependency>
     <dependency><groupId>net.sourceforge.argparse4j</groupId><artifactId>argparse4j</artifactId></dependency>
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><scope>runtime</scope></dependency>

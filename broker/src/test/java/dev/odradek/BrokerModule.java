@@ -43,7 +43,8 @@ enum BrokerModule {
     CONSOLE(List.of("broker.console"), NET, MONITORING, BALANCER, REPAIR),
     REGISTRY(List.of("broker.registry"), NET, COORDINATOR),
     SCHEMA(List.of("broker.schema"), CLUSTER),
-    PLUGIN(List.of("broker.plugin"), SECURITY, MONITORING, TIER);
+    PLUGIN(List.of("broker.plugin"), SECURITY, MONITORING, TIER),
+    MIRROR(List.of("broker.mirror"), NET, PLUGIN);
 
     private static final List<String> BELOW_ALL =
             List.of("base", "wire", "log", "raft", "metadata", "controller");
