@@ -20,7 +20,7 @@ public record TopicRestore(boolean isRecorded, Uuid topicId, int leaderEpoch, lo
     public static final String CONFIG = "odradek.restore";
 
     // These limits leave room for all future leader changes and producers.
-    private static final int LEADER_EPOCH_MAX = Integer.MAX_VALUE / 2;
+    static final int LEADER_EPOCH_MAX = Integer.MAX_VALUE / 2;
     private static final long PRODUCER_ID_MAX = Long.MAX_VALUE / 2;
 
     private static final String RECORDING = "recording";

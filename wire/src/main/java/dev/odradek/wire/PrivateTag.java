@@ -42,7 +42,9 @@ public enum PrivateTag {
     /// Fetch: lets a leader send records before the follower has acknowledged earlier ones.
     PIPELINE(0x4F55),
     /// DescribeLogDirs: the clients that send legacy request versions, for the console.
-    OLD_CLIENTS(0x4F56);
+    OLD_CLIENTS(0x4F56),
+    /// Produce: the leader epoch and the log end offset of a mirror's partition.
+    COPY_WRITE(0x4F57);
 
     private final int number;
 

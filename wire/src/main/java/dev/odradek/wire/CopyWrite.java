@@ -1,0 +1,49 @@
+package dev.odradek.wire;
+
+import dev.odradek.wire.codec.RawTaggedField;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The position of a copy write: a Produce request with [#ACKS], which appends another cluster's
+/// batches to a mirror at their own offsets. Kafka rejects that value and appends nothing.
+///
+/// Each partition of the request has the expected position as a tagged field, and any number of
+/// batches, which may leave gaps. The leader responds once its log is committed, as for `acks=all`.
+/// With success and with the first three errors, the response has the leader's actual position.
+///
+/// | error | meaning |
+/// | --- | --- |
+/// | [#WRONG_POSITION] | The leader has another epoch or log end offset. |
+/// | [#NOT_COPYING] | The topic has halted, or is not a mirror. |
+/// | [#CLOSED] | The mirror is `closing`, and the log is committed up to the position. |
+/// | CORRUPT_MESSAGE, INVALID_RECORD | A checksum, an offset or a producer ID is wrong. |
+/// | INVALID_REQUIRED_ACKS | The leader does not support mirrors. |
+///
+/// A write without records is a probe, which needs no position. It returns the committed end of a
+/// mirror that is `copying`, and [#CLOSED] once a stop can abort the open transactions.
+public record CopyWrite(int leaderEpoch, long endOffset) {
+    public static final short ACKS = -2;
+
+    public static final ErrorCode WRONG_POSITION = ErrorCode.OFFSET_OUT_OF_RANGE;
+    public static final ErrorCode NOT_COPYING = ErrorCode.POLICY_VIOLATION;
+    public static final ErrorCode CLOSED = ErrorCode.PRODUCER_FENCED;
+
+    private static final int SIZE_BYTES = Integer.BYTES + Long.BYTES;
+
+    /// Returns the tagged fields for a partition of a request or a response.
+    public List<RawTaggedField> fields() {
+        var field = ByteBuffer.allocate(SIZE_BYTES).putInt(leaderEpoch).putLong(endOffset);
+        return List.of(PrivateTag.COPY_WRITE.field(field.array()));
+    }
+
+    /// Returns null if the field is missing or malformed.
+    public static @Nullable CopyWrite find(List<RawTaggedField> fields) {
+        byte[] field = PrivateTag.COPY_WRITE.find(fields);
+        if (field == null || field.length < SIZE_BYTES) {
+            return null;
+        }
+        var buffer = ByteBuffer.wrap(field);
+        return new CopyWrite(buffer.getInt(), buffer.getLong());
+    }
+}
