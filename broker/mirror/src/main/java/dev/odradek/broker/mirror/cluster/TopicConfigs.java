@@ -1,0 +1,121 @@
+package dev.odradek.broker.mirror.cluster;
+
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeConfigsRequest;
+import dev.odradek.wire.message.DescribeConfigsRequest.DescribeConfigsResource;
+import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResult;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The configs of one topic.
+///
+/// @param values the effective values, including defaults
+/// @param overrides the names that are set on the topic
+public record TopicConfigs(Map<String, String> values, Set<String> overrides) {
+    private static final int TOPICS_PER_REQUEST = 200;
+    private static final byte TOPIC_RESOURCE = 2;
+    private static final byte TOPIC_OVERRIDE = 1;
+    private static final byte SET = 0;
+    private static final byte DELETE = 1;
+
+    /// Returns null if the topic is not a mirror.
+    public @Nullable TopicMirror mirror() {
+        return TopicMirror.parse(values.get(TopicMirror.CONFIG));
+    }
+
+    /// Reads the configs from any broker, which may not have the latest change yet.
+    public static CompletableFuture<Results<String, TopicConfigs>> read(
+            RemoteCluster cluster, Collection<String> topics) {
+        var results = new Results<String, TopicConfigs>();
+        return Futures.inBatches(
+                        topics,
+                        TOPICS_PER_REQUEST,
+                        batch -> {
+                            var request = new DescribeConfigsRequest();
+                            for (String topic : batch) {
+                                request.resources()
+                                        .add(
+                                                new DescribeConfigsResource()
+                                                        .resourceType(TOPIC_RESOURCE)
+                                                        .resourceName(topic)
+                                                        .configurationKeys(null));
+                            }
+                            return cluster.sendToAny(Apis.DESCRIBE_CONFIGS, _ -> request)
+                                    .thenAccept(response -> {
+                                        for (var each : response.results()) {
+                                            results.add(
+                                                    each.resourceName(),
+                                                    each.errorCode(),
+                                                    each.errorMessage(),
+                                                    of(each));
+                                        }
+                                    });
+                        })
+                .thenApply(_ -> results);
+    }
+
+    private static TopicConfigs of(DescribeConfigsResult result) {
+        var configs = new TopicConfigs(new TreeMap<>(), new TreeSet<>());
+        for (var config : result.configs()) {
+            // Thousands of topics repeat the same few dozen strings.
+            if (config.value() != null) {
+                configs.values.put(config.name().intern(), config.value().intern());
+            }
+            if (config.configSource() == TOPIC_OVERRIDE) {
+                configs.overrides.add(config.name());
+            }
+        }
+        return configs;
+    }
+
+    /// Applies the changes of each topic atomically. An absent value deletes the override.
+    public static CompletableFuture<Results<String, Boolean>> alter(
+            RemoteCluster cluster, Map<String, Map<String, Optional<String>>> changes) {
+        var results = new Results<String, Boolean>();
+        return Futures.inBatches(
+                        changes.entrySet(),
+                        TOPICS_PER_REQUEST,
+                        batch -> {
+                            var request = new IncrementalAlterConfigsRequest();
+                            batch.forEach(each ->
+                                    request.resources()
+                                            .add(resource(each.getKey(), each.getValue())));
+                            return cluster.sendToAny(Apis.INCREMENTAL_ALTER_CONFIGS, _ -> request)
+                                    .thenAccept(response -> {
+                                        for (var each : response.responses()) {
+                                            results.add(
+                                                    each.resourceName(),
+                                                    each.errorCode(),
+                                                    each.errorMessage(),
+                                                    true);
+                                        }
+                                    });
+                        })
+                .thenApply(_ -> results);
+    }
+
+    private static AlterConfigsResource resource(
+            String topic, Map<String, Optional<String>> changes) {
+        var resource = new AlterConfigsResource().resourceType(TOPIC_RESOURCE).resourceName(topic);
+        for (var change : new TreeMap<>(changes).entrySet()) {
+            Optional<String> value = change.getValue();
+            resource.configs()
+                    .add(
+                            new AlterableConfig()
+                                    .name(change.getKey())
+                                    .configOperation(value.isPresent() ? SET : DELETE)
+                                    .value(value.orElse(null)));
+        }
+        return resource;
+    }
+}
