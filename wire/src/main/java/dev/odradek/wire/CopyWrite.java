@@ -1,6 +1,7 @@
 package dev.odradek.wire;
 
 import dev.odradek.wire.codec.RawTaggedField;
+import dev.odradek.wire.message.ProduceRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each partition of the request has the expected position as a tagged field, and any number of
 /// batches, which may leave gaps. The leader responds once its log is committed, as for `acks=all`.
-/// With success and with the first three errors, the response has the leader's actual position.
+/// With success and with the first three errors, the response has the committed position.
 ///
 /// | error | meaning |
 /// | --- | --- |
@@ -30,6 +31,18 @@ public record CopyWrite(int leaderEpoch, long endOffset) {
     public static final ErrorCode CLOSED = ErrorCode.PRODUCER_FENCED;
 
     private static final int SIZE_BYTES = Integer.BYTES + Long.BYTES;
+
+    /// Whether a request is a copy write. Records without a position are from a misconfigured
+    /// producer.
+    public static boolean matches(ProduceRequest request) {
+        return request.acks() == ACKS
+                && request.topicData().stream()
+                        .flatMap(topic -> topic.partitionData().stream())
+                        .allMatch(data ->
+                                data.records() == null
+                                        || data.records().sizeBytes() == 0
+                                        || find(data.unknownTaggedFields()) != null);
+    }
 
     /// Returns the tagged fields for a partition of a request or a response.
     public List<RawTaggedField> fields() {

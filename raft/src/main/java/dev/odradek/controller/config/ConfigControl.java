@@ -8,6 +8,7 @@ import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicRestore;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
@@ -262,16 +263,13 @@ public final class ConfigControl {
                 }
             }
         }
-        if (!isNew
-                && resource.type() == ConfigResource.Type.TOPIC
-                && !TopicRestore.mayChange(
-                        before.get(TopicRestore.CONFIG), after.get(TopicRestore.CONFIG))) {
-            return invalid(
-                    "Only odradek-restore.sh may change "
-                            + TopicRestore.CONFIG
-                            + ". Run it again to finish a restore.");
+        ApiError error =
+                resource.type() == ConfigResource.Type.TOPIC
+                        ? checkStages(resource.name(), before, after, isNew)
+                        : ApiError.NONE;
+        if (!error.isFailure()) {
+            error = view.configs().validate(resource, after, before);
         }
-        ApiError error = view.configs().validate(resource, after, before);
         if (!error.isFailure() && !isNew) {
             error = checkExists(view.image(), resource);
         }
@@ -284,6 +282,25 @@ public final class ConfigControl {
             records.addAll(added);
         }
         return error;
+    }
+
+    /// Checks the topic configs in which a restore or a mirror records its progress.
+    private static ApiError checkStages(
+            String topic, Map<String, String> before, Map<String, String> after, boolean isNew) {
+        if (!isNew
+                && !TopicRestore.mayChange(
+                        before.get(TopicRestore.CONFIG), after.get(TopicRestore.CONFIG))) {
+            return invalid(
+                    "Only odradek-restore.sh may change "
+                            + TopicRestore.CONFIG
+                            + ". Run it again to finish a restore.");
+        }
+        if (!before.containsKey(TopicMirror.CONFIG) && !after.containsKey(TopicMirror.CONFIG)) {
+            return ApiError.NONE;
+        }
+        return isNew
+                ? MirrorConfigs.checkNew(topic, after)
+                : MirrorConfigs.checkChange(topic, before, after);
     }
 
     private static @Nullable String stored(

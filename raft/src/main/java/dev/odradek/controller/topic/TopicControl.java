@@ -16,6 +16,7 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicRestore;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
@@ -225,11 +226,12 @@ public final class TopicControl {
                 return error;
             }
         }
+        int epoch = firstEpoch(configs);
         var partitions = new TreeMap<Integer, PartitionRegistration>();
         ApiError error =
                 topic.assignments().isEmpty()
-                        ? place(view, topic, partitions)
-                        : assign(view, topic, partitions);
+                        ? place(view, topic, epoch, partitions)
+                        : assign(view, topic, epoch, partitions);
         if (error.isFailure()) {
             return error;
         }
@@ -312,7 +314,10 @@ public final class TopicControl {
     }
 
     private ApiError place(
-            ClusterView view, CreatableTopic topic, Map<Integer, PartitionRegistration> into) {
+            ClusterView view,
+            CreatableTopic topic,
+            int epoch,
+            Map<Integer, PartitionRegistration> into) {
         if (topic.replicationFactor() < -1 || topic.replicationFactor() == 0) {
             return new ApiError(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -336,7 +341,7 @@ public final class TopicControl {
                             "Unable to replicate the partition " + factor + " time(s): " + reason);
             case ReplicaPlacer.Placement.Placed(var placed) -> {
                 for (int i = 0; i < placed.size(); i++) {
-                    var partition = newPartition(view, placed.get(i));
+                    var partition = newPartition(view, placed.get(i), epoch);
                     if (partition.isEmpty()) {
                         yield allInactive(factor);
                     }
@@ -356,7 +361,10 @@ public final class TopicControl {
     }
 
     private static ApiError assign(
-            ClusterView view, CreatableTopic topic, Map<Integer, PartitionRegistration> into) {
+            ClusterView view,
+            CreatableTopic topic,
+            int epoch,
+            Map<Integer, PartitionRegistration> into) {
         if (topic.replicationFactor() != -1) {
             return new ApiError(
                     ErrorCode.INVALID_REQUEST,
@@ -382,7 +390,7 @@ public final class TopicControl {
                 return error;
             }
             factor = assignment.brokerIds().size();
-            var partition = newPartition(view, assignment.brokerIds());
+            var partition = newPartition(view, assignment.brokerIds(), epoch);
             if (partition.isEmpty()) {
                 return ReplicaAssignments.allBrokersInactive(partitionId);
             }
@@ -398,10 +406,17 @@ public final class TopicControl {
         return ApiError.NONE;
     }
 
+    /// Returns the leader epoch of a new partition of a topic with these configs.
+    private static int firstEpoch(Map<String, String> configs) {
+        String value = configs.get(TopicMirror.CONFIG);
+        TopicMirror mirror = value == null ? null : TopicMirror.parse(value);
+        return mirror == null ? 0 : mirror.firstEpoch();
+    }
+
     /// Returns a new partition that is assigned to these brokers, or empty if all of them are
     /// fenced or in controlled shutdown.
     private static Optional<PartitionRegistration> newPartition(
-            ClusterView view, List<Integer> replicas) {
+            ClusterView view, List<Integer> replicas, int leaderEpoch) {
         var isr = replicas.stream().filter(view::isActive).toList();
         if (isr.isEmpty()) {
             return Optional.empty();
@@ -415,7 +430,7 @@ public final class TopicControl {
                         List.of(),
                         isr.getFirst(),
                         LeaderRecoveryState.RECOVERED,
-                        0,
+                        leaderEpoch,
                         0,
                         List.of(),
                         List.of()));
@@ -547,9 +562,10 @@ public final class TopicControl {
                 placed.add(assignment.brokerIds());
             }
         }
+        int epoch = firstEpoch(view.image().configs().of(ConfigResource.topic(topic.name())));
         var added = new ArrayList<VersionedRecord>(additional);
         for (int i = 0; i < additional; i++) {
-            var partition = newPartition(view, placed.get(i));
+            var partition = newPartition(view, placed.get(i), epoch);
             if (partition.isEmpty()) {
                 return assignments == null
                         ? allInactive(factor)

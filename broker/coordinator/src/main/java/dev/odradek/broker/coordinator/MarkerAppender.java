@@ -10,6 +10,7 @@ import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
@@ -50,6 +51,10 @@ public final class MarkerAppender {
                     written.onComplete(ErrorCode.REQUEST_TIMED_OUT);
                     return () -> {};
                 }
+                if (hasNothingToEnd(partition, end)) {
+                    written.onComplete(ErrorCode.NONE);
+                    return () -> {};
+                }
                 var waiter = new StallAwareWaiter(loop, partition, written);
                 if (id.topic().equals(InternalTopics.GROUP_OFFSETS)) {
                     waiter.giveUpOnStall(() -> {});
@@ -64,6 +69,17 @@ public final class MarkerAppender {
                 return write::abandon;
             }
         }
+    }
+
+    /// Whether a producer of this cluster has added a mirror to its transaction. Its records were
+    /// rejected. A marker would take an offset of the source, and an error would block the
+    /// transaction.
+    private static boolean hasNothingToEnd(Partition partition, TransactionEnd end) {
+        TopicMirror mirror = partition.mirror();
+        return mirror != null
+                && mirror.stage() != TopicMirror.Stage.CLOSING
+                && end.producerId() < TopicMirror.PRODUCER_ID_MIN
+                && partition.isLeader();
     }
 
     /// Maps the group coordinator's errors to NOT_LEADER_OR_FOLLOWER, because a transaction

@@ -1,6 +1,7 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.wire.ApiKey;
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.JoinGroupRequest;
@@ -35,7 +36,9 @@ enum WaitReason {
 
     static WaitReason of(Message request) {
         if (request instanceof ProduceRequest produce) {
-            return produce.acks() == ACKS_ALL ? REPLICAS : FLUSH;
+            return produce.acks() == ACKS_ALL || produce.acks() == CopyWrite.ACKS
+                    ? REPLICAS
+                    : FLUSH;
         }
         ApiKey key = ApiKey.of(request.apiKey());
         return switch (key) {

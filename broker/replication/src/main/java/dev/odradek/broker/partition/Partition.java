@@ -10,6 +10,8 @@ import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -105,6 +107,18 @@ public final class Partition {
     /// Applies a new configuration to the log.
     public void reconfigure(LogConfig config) {
         writer.reconfigure(config);
+    }
+
+    /// The state of the topic's mirror, or null if it is an ordinary topic.
+    public @Nullable TopicMirror mirror() {
+        return writer.mirror();
+    }
+
+    /// Applies the state of the topic's mirror to all writes that have not started yet.
+    ///
+    /// @param leaderEpoch the partition's leader epoch in the same metadata image
+    public void applyMirror(@Nullable TopicMirror mirror, int leaderEpoch) {
+        writer.applyMirror(mirror, leaderEpoch);
     }
 
     /// Replaces the log with another one that has the same records. Appends are blocked in the
@@ -278,6 +292,14 @@ public final class Partition {
             VerificationGuard guard,
             int transactionVersion) {
         return writer.append(batch, origin, acksAll, leaderEpoch, guard, transactionVersion);
+    }
+
+    /// Performs a [CopyWrite] as the leader. Blocks on the disk, so it must not be called on an
+    /// event loop.
+    ///
+    /// @param records the batches, whose leader epoch is set in place; empty for a probe
+    public CopyResult copy(ByteBuf records, @Nullable CopyWrite expected) {
+        return writer.copy(records, expected);
     }
 
     /// Starts the verification of a transaction before its coordinator is queried. See

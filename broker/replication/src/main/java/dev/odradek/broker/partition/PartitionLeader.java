@@ -167,6 +167,15 @@ final class PartitionLeader {
         return followers.isAboutToJoin(brokerId, leaderEnd);
     }
 
+    /// Whether every follower that may be elected has fetched in this epoch, and so has truncated
+    /// its log.
+    boolean hasIsrFetched(Leading leading) {
+        return leading.maximalIsr().stream()
+                .map(followers::get)
+                .allMatch(follower ->
+                        follower == null || follower.endOffset() != FollowerProgress.UNKNOWN);
+    }
+
     /// Returns the greatest offset below which no live replica has records.
     long lowWatermark(PartitionLog records) {
         return followers.lowWatermark(records.logStartOffset());

@@ -18,6 +18,8 @@ import dev.odradek.log.producer.ProducerStateError;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -34,6 +36,12 @@ final class PartitionWriter {
     private final PartitionState state;
     private final TopicMeters meters;
     private volatile PartitionTraffic traffic = PartitionTraffic.UNCOUNTED;
+    // Changed under the partition's lock. Null unless the topic is a mirror.
+    private volatile @Nullable TopicMirror mirror;
+
+    // The partition's leader epoch in the image that `mirror` is from.
+    @GuardedBy("state.lock")
+    private int mirrorEpoch;
 
     PartitionWriter(PartitionState state, TopicMeters meters) {
         this.state = state;
@@ -60,10 +68,9 @@ final class PartitionWriter {
         int epoch;
         state.lock.lock();
         try {
-            Rejected rejected;
-            while ((rejected = checkAppend(acksAll, leaderEpoch)) == null
-                    && state.writeLock.isHeld()) {
-                state.writeLock.await();
+            Rejected rejected = awaitTurn(acksAll, leaderEpoch);
+            if (rejected == null) {
+                rejected = checkWritable(origin);
             }
             if (rejected != null) {
                 return rejected;
@@ -95,6 +102,116 @@ final class PartitionWriter {
             }
         }
         return outcome;
+    }
+
+    /// See [Partition#copy].
+    CopyResult copy(ByteBuf records, @Nullable CopyWrite expected) {
+        LoopGuard.checkBlocking("takes a write lock of", state.topicPartition());
+        CopyWrite position;
+        state.lock.lock();
+        try {
+            Rejected rejected = awaitTurn(true, Partition.ANY_EPOCH);
+            if (rejected != null) {
+                return CopyResult.failed(rejected);
+            }
+            position = new CopyWrite(state.leadership().epoch(), state.log().logEndOffset());
+            CopyResult checked = checkCopy(position, records.isReadable() ? expected : position);
+            if (checked.error() != ErrorCode.NONE || !records.isReadable()) {
+                return checked;
+            }
+            state.writeLock.acquire(Purpose.APPEND, state.log());
+        } finally {
+            state.lock.unlock();
+        }
+        return appendCopy(records, position);
+    }
+
+    @GuardedBy("state.lock")
+    private CopyResult checkCopy(CopyWrite position, @Nullable CopyWrite expected) {
+        TopicMirror current = mirror;
+        if (current == null) {
+            return new CopyResult(CopyWrite.NOT_COPYING, "The topic is not a mirror", position);
+        }
+        if (position.leaderEpoch() < mirrorEpoch) {
+            // An image's configs are applied before its leaders. The successor may still be
+            // copying.
+            return CopyResult.failed(epochEnded(position.leaderEpoch()));
+        }
+        return switch (current.stage()) {
+            case COPYING ->
+                    new CopyResult(
+                            position.equals(expected) ? ErrorCode.NONE : CopyWrite.WRONG_POSITION,
+                            null,
+                            position);
+            case HALTED ->
+                    new CopyResult(
+                            CopyWrite.NOT_COPYING,
+                            "The mirror has halted: " + current.haltReason(),
+                            position);
+            // Until it fetches, a follower may have more records from an earlier leader. Its
+            // election would bring them back after the stop.
+            case CLOSING ->
+                    state.leadership() instanceof Leading leading
+                                    && state.leader.hasIsrFetched(leading)
+                            ? new CopyResult(
+                                    CopyWrite.CLOSED, "The mirror is being stopped", position)
+                            : new CopyResult(
+                                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                                    "An in-sync replica has not fetched from this leader yet",
+                                    null);
+        };
+    }
+
+    /// Appends copied batches, and releases the write lock.
+    private CopyResult appendCopy(ByteBuf records, CopyWrite from) {
+        var batches = new CopiedBatches(records);
+        Rejected rejected;
+        long endOffset;
+        int sizeBytes;
+        boolean isStillLeader;
+        try {
+            rejected = batches.appendTo(state.log(), from.leaderEpoch());
+        } catch (LogFailureException e) {
+            rejected = new Rejected(state.logFailureError(), e.toString());
+        } finally {
+            endOffset = state.log().logEndOffset();
+            sizeBytes = endOffset > from.endOffset() ? records.readableBytes() : 0;
+            isStillLeader = endWrite(Purpose.APPEND, sizeBytes);
+        }
+        if (!isStillLeader) {
+            return CopyResult.failed(epochEnded(from.leaderEpoch()));
+        }
+        if (sizeBytes > 0) {
+            state.notifier.notifyAppended(sizeBytes);
+        }
+        if (rejected != null) {
+            return CopyResult.failed(rejected);
+        }
+        meters.recordAppend(batches.recordCount(), sizeBytes, state.context.clock().nanoTime());
+        return new CopyResult(ErrorCode.NONE, null, new CopyWrite(from.leaderEpoch(), endOffset));
+    }
+
+    /// Waits until the write lock is free, unless there is a reason to reject the append.
+    @GuardedBy("state.lock")
+    private @Nullable Rejected awaitTurn(boolean acksAll, int leaderEpoch) {
+        Rejected rejected;
+        while ((rejected = checkAppend(acksAll, leaderEpoch)) == null && state.writeLock.isHeld()) {
+            state.writeLock.await();
+        }
+        return rejected;
+    }
+
+    /// Rejects an ordinary append to a mirror, except for the markers with which a stop aborts
+    /// transactions.
+    private @Nullable Rejected checkWritable(AppendOrigin origin) {
+        TopicMirror current = mirror;
+        return current == null
+                        || (origin == AppendOrigin.COORDINATOR
+                                && current.stage() == TopicMirror.Stage.CLOSING)
+                ? null
+                : new Rejected(
+                        ErrorCode.POLICY_VIOLATION,
+                        current.readOnlyMessage(state.topicPartition().topic()));
     }
 
     /// Returns the reason to reject an append now, or null if it is allowed.
@@ -208,6 +325,20 @@ final class PartitionWriter {
         try {
             state.awaitReplacement();
             return state.log();
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
+    @Nullable TopicMirror mirror() {
+        return mirror;
+    }
+
+    void applyMirror(@Nullable TopicMirror next, int leaderEpoch) {
+        state.lock.lock();
+        try {
+            mirror = next;
+            mirrorEpoch = leaderEpoch;
         } finally {
             state.lock.unlock();
         }

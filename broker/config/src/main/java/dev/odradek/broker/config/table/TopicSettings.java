@@ -5,6 +5,7 @@ import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingTable;
 import dev.odradek.broker.config.setting.Unit;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicRestore;
 import dev.odradek.wire.record.RecordCursor;
 import java.util.List;
@@ -122,6 +123,12 @@ public final class TopicSettings {
                     .in(Unit.BYTES)
                     .internal()
                     .doc("Overrides segment.bytes and bypasses its minimum. For tests only.");
+
+    public static final Setting<@Nullable String> MIRROR =
+            TABLE.stringOrNull(TopicMirror.CONFIG)
+                    .internal()
+                    .doc(
+                            "The state of a read-only mirror. Only odradek-mirror.sh sets and deletes it.");
 
     public static final Setting<@Nullable String> RESTORE =
             TABLE.stringOrNull(TopicRestore.CONFIG)

@@ -150,7 +150,9 @@ public final class HangingTransactionMonitor {
         var current = new TreeMap<TopicPartition, Stall>();
         for (Partition partition : partitions.all()) {
             LogOffsets offsets = partition.log().offsets();
+            // The transactions of a mirror have their coordinators in the source cluster.
             if (offsets.lastStableOffset() < offsets.highWatermark()
+                    && partition.mirror() == null
                     && partition.leadership() instanceof Leading leading) {
                 Stall stall = stalls.get(partition.topicPartition());
                 if (stall == null || stall.offset != offsets.lastStableOffset()) {

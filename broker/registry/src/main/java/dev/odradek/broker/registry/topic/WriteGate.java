@@ -111,6 +111,11 @@ final class WriteGate {
             return Code.NOT_PERMITTED.because(
                     "The registry is read-only (%s)", RegistrySettings.READ_ONLY);
         }
+        if (config().get(TopicSettings.MIRROR) != null) {
+            return Code.UNAVAILABLE.because(
+                    "The registry rejects changes, because topic %s is a read-only mirror. Send them to the source's registry, or run 'odradek-mirror.sh stop'",
+                    topic);
+        }
         String defect = topicDefect();
         return defect == null
                 ? null

@@ -17,12 +17,14 @@ import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.OfflineDirectory;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.DirectoryId;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.LocalReplicaChanges;
 import dev.odradek.metadata.LocalReplicaChanges.LocalReplica;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
@@ -415,6 +417,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         }
         directories.report(existing, assigned, pendingCreation.contains(id));
         var partition = new Partition(context, existing);
+        applyMirror(partition, image);
         partitions.add(partition);
         if (logs.future(id) != null) {
             changes.run(id, () -> logs.moves().resume(id));
@@ -483,7 +486,19 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             if (topics.contains(topic) && image.topics().topic(partition.topicId()) != null) {
                 LogConfig config = known.computeIfAbsent(topic, t -> configs.of(image, t));
                 partition.reconfigure(keepTieredIfOutdated(partition.log(), config, image));
+                applyMirror(partition, image);
             }
+        }
+    }
+
+    private static void applyMirror(Partition partition, ClusterImage image) {
+        TopicPartition id = partition.topicPartition();
+        String value = image.configs().value(ConfigResource.topic(id.topic()), TopicMirror.CONFIG);
+        if (value != null || partition.mirror() != null) {
+            var registration = image.topics().partition(id.topic(), id.partition());
+            partition.applyMirror(
+                    TopicMirror.parse(value),
+                    registration == null ? Partition.ANY_EPOCH : registration.leaderEpoch());
         }
     }
 

@@ -12,10 +12,12 @@ import dev.odradek.log.TieringConfig;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentConfig;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.TimestampType;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +43,30 @@ public final class TopicLogs {
                 hasTiering(broker)
                         && !InternalTopics.isInternal(name)
                         && !name.equals(InternalTopics.REMOTE_LOG_METADATA);
-        return mayBeTiered ? of(topic).with(tiering(topic)) : of(topic);
+        String mirror = topic.get(TopicSettings.MIRROR);
+        LogConfig config =
+                of(mirror == null ? topic : mirrored(broker, topic, TopicMirror.parse(mirror)));
+        return mayBeTiered ? config.with(tiering(topic)) : config;
+    }
+
+    /// Returns the settings for the logs of a mirror. They have no retention, because their start
+    /// follows the source's, and a halted mirror may be the only copy. They have the true size
+    /// limit, from which the cleaner derives how much it may decompress.
+    private static TopicConfig mirrored(
+            BrokerConfig broker, TopicConfig topic, @Nullable TopicMirror mirror) {
+        var overrides = new HashMap<>(topic.overrides());
+        overrides.put(TopicSettings.RETENTION_MS.name(), "-1");
+        overrides.put(TopicSettings.RETENTION_BYTES.name(), "-1");
+        if (mirror != null) {
+            int bytes = mirror.maxMessageBytes();
+            overrides.compute(
+                    TopicMirror.SIZE_LIMIT,
+                    (_, _) ->
+                            bytes == TopicMirror.DEFAULT_SIZE_LIMIT
+                                    ? null
+                                    : Integer.toString(bytes));
+        }
+        return TopicConfig.of(broker, overrides);
     }
 
     private static boolean hasTiering(BrokerConfig broker) {

@@ -112,7 +112,10 @@ public final class DeleteRecordsHandler
             return result.errorCode(leaderError.code());
         }
         LogConfig config = partition.log().config();
-        if (config.compaction().enabled() && !config.retention().enabled()) {
+        // The start of a mirror follows the source's, whatever the cleanup policy.
+        if (config.compaction().enabled()
+                && !config.retention().enabled()
+                && partition.mirror() == null) {
             return result.errorCode(ErrorCode.POLICY_VIOLATION.code());
         }
         long offset =

@@ -9,6 +9,7 @@ import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.broker.request.produce.RejectedBatches.IncomingBatch;
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ProduceResponse;
 import dev.odradek.wire.message.ProduceResponse.BatchIndexAndErrorMessage;
@@ -102,7 +103,11 @@ final class DelayedProduce {
 
     /// Returns whether all ISR members must have the records (acks=all).
     boolean awaitsAll() {
-        return acks == ACKS_ALL;
+        return acks == ACKS_ALL || isCopyWrite();
+    }
+
+    boolean isCopyWrite() {
+        return acks == CopyWrite.ACKS;
     }
 
     ProduceResponse response() {
@@ -154,7 +159,7 @@ final class DelayedProduce {
 
         Partition partition = waiter.partition;
         waiting.add(waiter);
-        if (acks == ACKS_ALL) {
+        if (awaitsAll()) {
             partition.whenCommitted(endOffset, leaderEpoch, waiter);
         } else if (!partition.whenAccepted(endOffset, leaderEpoch, waiter)) {
             waiting.remove(waiter);
@@ -228,7 +233,9 @@ final class DelayedProduce {
             return;
         }
         // Keep the offsets in the response, as Kafka does, because the records are in the log.
-        waiter.pending.errorCode(error.code());
+        if (error != ErrorCode.NONE) {
+            waiter.pending.errorCode(error.code());
+        }
         RejectedBatches.track(context.connection(), waiter.arrival, error);
         if (appending == 0 && waiting.isEmpty()) {
             waiter.partition.meters().broker().produces().end(awaited);

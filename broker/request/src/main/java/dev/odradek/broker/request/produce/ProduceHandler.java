@@ -16,6 +16,7 @@ import dev.odradek.broker.request.produce.RejectedBatches.IncomingBatch;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.wire.Api;
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.BufferedRecords;
@@ -116,6 +117,11 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     @Override
     public void handle(
             RequestContext context, ProduceRequest request, Responder<ProduceResponse> reply) {
+        // The first condition keeps producers from loading the class.
+        if (request.acks() == CopyWrite.ACKS && CopyWrite.matches(request)) {
+            append(context, request, reply, ErrorCode.NONE, NOT_TRANSACTIONAL);
+            return;
+        }
         boolean transactional = hasTransactionalBatch(request);
         ErrorCode rejected = rejection(request, transactional);
         if (rejected != ErrorCode.NONE) {
@@ -256,6 +262,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
                             ErrorCode.INVALID_TOPIC_EXCEPTION,
                             "clients may not write to an internal topic");
                     return false;
+                }
+                if (pending.isCopyWrite()) {
+                    CopyAppend.start(context.loop(), partition, data, partitionResponse, pending);
+                    return true;
                 }
                 ErrorCode before = earlierRejection(context, topic, data, partition);
                 if (before != ErrorCode.NONE) {

@@ -17,6 +17,8 @@ import static dev.odradek.metadata.ResourceType.TOPIC;
 import static dev.odradek.metadata.ResourceType.TRANSACTIONAL_ID;
 
 import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.metadata.AclOperation;
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteRecordsRequest;
@@ -31,6 +33,7 @@ import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceResponse;
 import dev.odradek.wire.message.ShareAcknowledgeRequest;
 import dev.odradek.wire.message.ShareFetchRequest;
+import org.jspecify.annotations.Nullable;
 
 /// Rules for writing, reading and deleting the records of partitions.
 final class RecordRules {
@@ -48,9 +51,19 @@ final class RecordRules {
                         WRITE,
                         TOPIC,
                         ProduceRequest::topicData,
-                        (checked, topic) ->
-                                checked.topicName(PRODUCE_IDS_SINCE, topic.topicId(), topic.name()),
-                        ProduceResponse::responses));
+                        RecordRules::producedTopic,
+                        ProduceResponse::responses),
+                when(
+                        "to copy into a mirror",
+                        eachWithin(
+                                AclOperation.ALTER,
+                                TOPIC,
+                                produce ->
+                                        produce.acks() == CopyWrite.ACKS
+                                                ? produce.topicData()
+                                                : null,
+                                RecordRules::producedTopic,
+                                ProduceResponse::responses)));
         // A fetch session reads partitions that its request does not name, so FetchAccess checks
         // each partition when it is read.
         table.broker(
@@ -102,5 +115,11 @@ final class RecordRules {
                                         ? null
                                         : topic.name(),
                         DescribeProducersResponse::topics));
+    }
+
+    private static @Nullable String producedTopic(
+            CheckedRequest<ProduceRequest, ProduceResponse> checked,
+            ProduceRequest.TopicProduceData topic) {
+        return checked.topicName(PRODUCE_IDS_SINCE, topic.topicId(), topic.name());
     }
 }

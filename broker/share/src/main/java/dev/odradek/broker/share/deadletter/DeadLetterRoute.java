@@ -78,6 +78,11 @@ public sealed interface DeadLetterRoute {
                     "Topic %s is not a dead-letter topic; set %s=true on it"
                             .formatted(name, TopicSettings.DLQ_GROUP_ENABLE));
         }
+        if (topicConfig.get(TopicSettings.MIRROR) != null) {
+            return new Unusable(
+                    "Topic %s is a read-only mirror; stop the mirror or choose another topic"
+                            .formatted(name));
+        }
         var partition = new TopicPartition(name, sourcePartition % topic.partitions().size());
         PartitionRegistration registration = topic.partition(partition.partition());
         if (registration == null || registration.leader() == PartitionRegistration.NO_LEADER) {

@@ -2,6 +2,7 @@ package dev.odradek.broker.tier.restore;
 
 import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicRestore;
 import dev.odradek.wire.codec.Uuid;
 import java.util.SortedMap;
@@ -46,6 +47,8 @@ public record TopicPlan(String name, Uuid id, SortedMap<Integer, PartitionPlan> 
                 partitions.values().stream()
                         .flatMap(partition -> partition.producers().stream())
                         .mapToLong(ProducerEntry::producerId)
+                        // No cluster issues the IDs of batches that a mirror has copied.
+                        .filter(producerId -> producerId < TopicMirror.PRODUCER_ID_MIN)
                         .max()
                         .orElse(0);
         return new TopicRestore(
