@@ -1,0 +1,25 @@
+package dev.odradek.broker.mirror.copy;
+
+import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// The leader of a partition in one cluster.
+///
+/// @param epoch -1 if unknown
+/// @param topicId zero if the cluster has no topic IDs
+record Route(PeerAddress broker, int epoch, Uuid topicId) {
+    /// Returns null if the topic has no leader, or if `expectedId` is neither zero nor its ID.
+    static @Nullable Route find(ClusterView view, TopicPartition partition, Uuid expectedId) {
+        ClusterView.Topic topic = view.topics().get(partition.topic());
+        PeerAddress broker = view.leaderAddress(partition);
+        if (topic == null
+                || broker == null
+                || !(expectedId.equals(Uuid.ZERO) || expectedId.equals(topic.id()))) {
+            return null;
+        }
+        return new Route(broker, view.leader(partition).epoch(), topic.id());
+    }
+}
