@@ -30,7 +30,7 @@ public record ClusterView(
     /// @param epoch -1 if unknown
     public record Leader(int id, int epoch) {}
 
-    static ClusterView of(MetadataResponse response) {
+    public static ClusterView of(MetadataResponse response) {
         var view =
                 new ClusterView(
                         requireNonNullElse(response.clusterId(), ""),

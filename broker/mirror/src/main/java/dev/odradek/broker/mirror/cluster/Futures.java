@@ -2,7 +2,6 @@ package dev.odradek.broker.mirror.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.odradek.base.task.TaskQueue;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,12 +26,6 @@ public final class Futures {
         for (List<T> batch : items.stream().gather(Gatherers.<T>windowFixed(size)).toList()) {
             done = done.thenCompose(_ -> call.apply(batch));
         }
-        return done;
-    }
-
-    public static CompletableFuture<?> delay(TaskQueue loop, long delayMs) {
-        var done = new CompletableFuture<Boolean>();
-        loop.schedule(delayMs, () -> done.complete(true));
         return done;
     }
 }

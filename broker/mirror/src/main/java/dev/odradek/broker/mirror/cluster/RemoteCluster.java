@@ -16,6 +16,8 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.MetadataRequest;
+import dev.odradek.wire.message.MetadataRequest.MetadataRequestTopic;
+import dev.odradek.wire.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -117,6 +119,16 @@ public final class RemoteCluster implements AutoCloseable {
                     view = ClusterView.of(response);
                     return view;
                 });
+    }
+
+    /// Reads the metadata that one broker has of these topics.
+    public CompletableFuture<MetadataResponse> describe(
+            PeerAddress broker, Collection<String> topics) {
+        var named = topics.stream().map(name -> new MetadataRequestTopic().name(name)).toList();
+        return send(
+                broker,
+                Apis.METADATA,
+                _ -> new MetadataRequest().topics(named).allowAutoTopicCreation(false));
     }
 
     /// Opens a connection for requests that wait, such as fetches. The caller closes it.

@@ -39,9 +39,10 @@ public record Results<K, V>(SortedMap<K, V> values, SortedMap<K, Failure> errors
     /// @param action completes "Cannot ...", and is followed by the key
     public SortedMap<K, V> orThrow(String action) {
         if (!errors.isEmpty()) {
+            Failure first = errors.firstEntry().getValue();
             throw new MirrorException(
-                    "Cannot %s %s: %s"
-                            .formatted(action, errors.firstKey(), errors.firstEntry().getValue()));
+                    "Cannot %s %s: %s".formatted(action, errors.firstKey(), first),
+                    first.code.name().endsWith("AUTHORIZATION_FAILED"));
         }
         return values;
     }

@@ -1,0 +1,155 @@
+package dev.odradek.broker.mirror;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.copy.RecordCopier;
+import dev.odradek.broker.mirror.groups.GroupFollower;
+import dev.odradek.broker.mirror.topics.TopicFollower;
+import dev.odradek.metadata.TopicMirror;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Copies topics, records and group offsets until it is closed. Call it on the clusters' event
+/// loop.
+public final class Mirror implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
+
+    /// A round reads every config, so rounds become rarer as the number of topics grows.
+    private static final int TOPICS_PER_INTERVAL = 500;
+
+    private static final long AFTER_CREATION_MS = 200;
+
+    /// Most obstacles last for a round or two, and are not worth a warning.
+    private static final int ROUNDS_UNTIL_WARNING = 3;
+
+    /// @param groups null to copy no offsets
+    /// @param bytesPerSecond 0 for no limit
+    /// @param intervalMs the pause between two rounds for topics, and between two for groups
+    public record Options(
+            Pattern topics, @Nullable Pattern groups, long bytesPerSecond, long intervalMs) {}
+
+    private final TaskQueue loop;
+    private final long intervalMs;
+    private final TopicFollower topics;
+    private final @Nullable GroupFollower groups;
+
+    /// By kind of round, the number of consecutive rounds that met each obstacle.
+    private final Map<String, Map<String, Integer>> obstacles = new TreeMap<>();
+
+    private boolean closed;
+
+    public Mirror(
+            RemoteCluster source,
+            RemoteCluster target,
+            Clock clock,
+            RandomGenerator random,
+            Options options) {
+        this.loop = target.loop();
+        this.intervalMs = options.intervalMs();
+        this.topics =
+                new TopicFollower(
+                        source, target, clock, options.topics(), options.bytesPerSecond(), random);
+        this.groups =
+                options.groups() == null
+                        ? null
+                        : new GroupFollower(source, target, clock, options.groups(), topics);
+    }
+
+    public void start() {
+        repeat(
+                "Topics",
+                () -> topics.follow().thenApply(_ -> topicObstacles()),
+                this::topicPauseMs);
+        if (groups != null) {
+            repeat("Group offsets", groups::follow, () -> intervalMs);
+        }
+    }
+
+    public RecordCopier copier() {
+        return topics.copier();
+    }
+
+    public Map<String, TopicMirror> mirrors() {
+        return topics.mirrors();
+    }
+
+    /// Returns what the latest rounds could not copy, and why.
+    public List<String> obstacles() {
+        return obstacles.values().stream().flatMap(each -> each.keySet().stream()).toList();
+    }
+
+    /// Returns the time as of which group offsets are copied, or -1.
+    public long groupsCopiedMs() {
+        return groups == null ? TopicMirror.NEVER : groups.copiedMs();
+    }
+
+    private List<String> topicObstacles() {
+        return Stream.concat(
+                        topics.obstacles().stream(), topics.skipped().stream().map(Mirror::skipped))
+                .toList();
+    }
+
+    static String skipped(String topic) {
+        return "Topic "
+                + topic
+                + " is skipped: on the target it was stopped earlier, or never was a mirror";
+    }
+
+    private long topicPauseMs() {
+        return topics.hasCreated()
+                ? AFTER_CREATION_MS
+                : intervalMs * (1 + mirrors().size() / TOPICS_PER_INTERVAL);
+    }
+
+    private void repeat(
+            String kind, Supplier<CompletableFuture<List<String>>> round, Supplier<Long> pauseMs) {
+        if (closed) {
+            return;
+        }
+        var _ =
+                completedFuture(round)
+                        .thenCompose(Supplier::get)
+                        .exceptionally(failure ->
+                                List.of(kind + " are waiting: " + MirrorException.reason(failure)))
+                        .whenComplete((found, bug) -> {
+                            if (bug != null) {
+                                LOG.error("{} could not be copied, retrying", kind, bug);
+                            } else {
+                                report(kind, found);
+                            }
+                            loop.schedule(pauseMs.get(), () -> repeat(kind, round, pauseMs));
+                        });
+    }
+
+    private void report(String kind, List<String> found) {
+        Map<String, Integer> before = obstacles.getOrDefault(kind, Map.of());
+        var now = new TreeMap<String, Integer>();
+        for (String obstacle : found) {
+            int rounds = before.getOrDefault(obstacle, 0) + 1;
+            now.put(obstacle, rounds);
+            if (rounds == ROUNDS_UNTIL_WARNING) {
+                LOG.warn("{}", obstacle);
+            }
+        }
+        obstacles.put(kind, now);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        topics.close();
+    }
+}

@@ -1,0 +1,156 @@
+package dev.odradek.broker.mirror;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Retry;
+import dev.odradek.broker.mirror.cluster.TopicConfigs;
+import dev.odradek.broker.mirror.topics.MirroredTopics;
+import dev.odradek.broker.mirror.topics.OpenTransaction;
+import dev.odradek.broker.mirror.topics.StopAttempt;
+import dev.odradek.broker.mirror.topics.TopicFollower;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.CopyWrite;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes mirrors writable. A stop that was interrupted is finished by running another, and copiers
+/// may keep running. Use an instance once, on the clusters' event loop.
+public final class MirrorStop {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorStop.class);
+
+    /// @param topics the topics that were mirrors, and are now writable
+    public record Result(
+            List<String> topics, List<OpenTransaction> aborted, List<String> warnings) {}
+
+    private final RemoteCluster target;
+    private final Clock clock;
+    private final Pattern pattern;
+    private final Retry retry;
+    private final Map<String, TopicMirror> chosen = new TreeMap<>();
+    private final Set<OpenTransaction> aborted = new LinkedHashSet<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    /// @param timeoutMs how long each step is retried
+    /// @param onWaiting receives the reasons for waiting
+    public MirrorStop(
+            RemoteCluster target,
+            Clock clock,
+            Pattern topics,
+            long timeoutMs,
+            Consumer<String> onWaiting) {
+        this.target = target;
+        this.clock = clock;
+        this.pattern = topics;
+        this.retry = new Retry(target.loop(), clock, timeoutMs, onWaiting);
+    }
+
+    /// Stops the mirrors as they are, without the source.
+    public CompletableFuture<Result> now() {
+        return step(
+                        "No mirror was stopped",
+                        () -> MirroredTopics.read(target, pattern).thenAccept(this::choose))
+                .thenCompose(_ -> makeWritable())
+                .thenApply(_ -> result());
+    }
+
+    /// Copies what is missing, and stops the mirrors once they equal an idle source.
+    ///
+    /// @param groups null to copy no offsets
+    public CompletableFuture<Result> planned(RemoteCluster source, @Nullable Pattern groups) {
+        var topics = new TopicFollower(source, target, clock, pattern, 0, null);
+        var copy = new FinalCopy(source, target, clock, topics, groups);
+        return step("No mirror was stopped", () -> copy.catchUp().thenAccept(this::choose))
+                .whenComplete((_, _) -> topics.close())
+                .thenRun(() -> topics.skipped().forEach(name -> warnings.add(Mirror.skipped(name))))
+                .thenCompose(_ ->
+                        step(
+                                "The mirrors are still read-only, and may no longer be copied",
+                                () -> remaining().thenCompose(copy::close)))
+                .thenCompose(_ -> makeWritable())
+                .thenCompose(_ ->
+                        step(
+                                "The topics are writable, but may be incomplete",
+                                copy::requireUnchanged))
+                .thenApply(_ -> result());
+    }
+
+    private void choose(Map<String, TopicMirror> mirrors) {
+        if (MirroredTopics.select(target.view(), pattern).isEmpty()) {
+            throw new MirrorException("No topic of the target matches " + pattern, true);
+        }
+        chosen.putAll(mirrors);
+    }
+
+    /// Returns the chosen topics that are still the same mirrors.
+    private CompletableFuture<Map<String, TopicMirror>> remaining() {
+        return target.refresh()
+                .thenCompose(_ -> TopicConfigs.read(target, chosen.keySet()))
+                .thenApply(read -> {
+                    var configs = read.orThrow("read the target's configs of topic");
+                    var remaining = new TreeMap<>(chosen);
+                    remaining
+                            .keySet()
+                            .removeIf(name -> requireNonNull(configs.get(name)).mirror() == null);
+                    return remaining;
+                });
+    }
+
+    private CompletableFuture<?> makeWritable() {
+        String state = "Some mirrors are still read-only, so repeat the stop";
+        return step(
+                        state,
+                        () ->
+                                remaining()
+                                        .thenCompose(mirrors ->
+                                                new StopAttempt(target, mirrors)
+                                                        .finish(this::onAbort)))
+                .thenCompose(_ -> step(state, this::requireWritable));
+    }
+
+    /// Producers do not retry a write that a leader rejects because it has not seen the stop yet.
+    private CompletableFuture<?> requireWritable() {
+        return target.refresh()
+                .thenCompose(view ->
+                        MirroredTopics.probe(
+                                target, view.partitions(chosen.keySet()), CopyWrite.NOT_COPYING))
+                .thenAccept(probed -> probed.orThrow("confirm the stop of"));
+    }
+
+    /// Logs at once, because a stop that fails returns no list, and the next one cannot rebuild it.
+    private void onAbort(OpenTransaction open) {
+        if (aborted.add(open)) {
+            LOG.warn(
+                    "Aborting the transaction of producer {} in {} from offset {}",
+                    open.producerId(),
+                    open.partition(),
+                    open.firstOffset());
+        }
+    }
+
+    /// @param state the state in which a failure of this step leaves the topics
+    private CompletableFuture<?> step(String state, Supplier<CompletableFuture<?>> attempt) {
+        return retry.run(() -> attempt.get().thenApply(_ -> true))
+                .exceptionally(failure -> {
+                    throw new MirrorException(state + ". " + MirrorException.reason(failure));
+                });
+    }
+
+    private Result result() {
+        return new Result(
+                List.copyOf(chosen.keySet()), List.copyOf(aborted), List.copyOf(warnings));
+    }
+}

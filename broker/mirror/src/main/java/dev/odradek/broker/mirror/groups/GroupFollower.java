@@ -1,0 +1,162 @@
+package dev.odradek.broker.mirror.groups;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.copy.CopyProgress;
+import dev.odradek.broker.mirror.topics.MirroredTopics;
+import dev.odradek.broker.mirror.topics.TopicFollower;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.metadata.TopicMirror.Stage;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs one [GroupRound] after the other. A round is kept until the mirrors reach it, so that
+/// offsets advance even if the mirrors always lag.
+public final class GroupFollower {
+    private final RemoteCluster source;
+    private final RemoteCluster target;
+    private final Clock clock;
+    private final Pattern pattern;
+    private final TopicFollower topics;
+    private final List<String> unreadable = new ArrayList<>();
+
+    /// The producer shifts identify the mirrors for which the pending round was read.
+    private Map<String, Long> shifts = Map.of();
+
+    private @Nullable GroupRound pending;
+    private long readMs;
+    private long copiedMs = TopicMirror.NEVER;
+
+    public GroupFollower(
+            RemoteCluster source,
+            RemoteCluster target,
+            Clock clock,
+            Pattern pattern,
+            TopicFollower topics) {
+        this.source = source;
+        this.target = target;
+        this.clock = clock;
+        this.pattern = pattern;
+        this.topics = topics;
+    }
+
+    /// The time at which the latest committed round was read, or -1.
+    public long copiedMs() {
+        return copiedMs;
+    }
+
+    /// Tries to finish a round, and fails with what holds it back.
+    ///
+    /// @return a line for each group that was not copied
+    public CompletableFuture<List<String>> follow() {
+        CompletableFuture<GroupRound> round =
+                pending != null && hasSameMirrors() && !isTruncated(pending)
+                        ? completedFuture(pending)
+                        : begin();
+        return round.thenCompose(this::finish);
+    }
+
+    private CompletableFuture<GroupRound> begin() {
+        pending = null;
+
+        return new GroupOffsets(source)
+                .read(pattern)
+                .thenCompose(read -> {
+                    unreadable.clear();
+                    read.errors()
+                            .forEach((group, error) ->
+                                    unreadable.add(
+                                            "Group "
+                                                    + group
+                                                    + ": Cannot read its offsets on the source: "
+                                                    + error));
+                    // The output may be in a topic or partition that is only as old as the offsets.
+                    return source.refresh()
+                            .thenCompose(_ -> GroupRound.of(read.values(), source, roundTopics()));
+                });
+    }
+
+    private Set<String> roundTopics() {
+        shifts = new TreeMap<>();
+        for (String name : topics.expected()) {
+            TopicMirror mirror = topics.mirrors().get(name);
+            if (mirror == null || mirror.stage() != Stage.COPYING) {
+                throw new MirrorException(
+                        "Topic "
+                                + name
+                                + " is "
+                                + (mirror == null ? "not mirrored yet" : mirror.stage()));
+            }
+            shifts.put(name, mirror.producerShift());
+        }
+        for (TopicPartition copied : topics.copier().progress().keySet()) {
+            if (copied.partition() >= source.view().partitionCount(copied.topic())) {
+                throw new MirrorException("The source does not report " + copied);
+            }
+        }
+        return shifts.keySet();
+    }
+
+    /// Whether the source lost records of the round before they were copied.
+    private boolean isTruncated(GroupRound round) {
+        return topics.copier().progress().entrySet().stream()
+                .anyMatch(copy ->
+                        copy.getValue().caughtUpMs() > readMs
+                                && copy.getValue().sourceEnd()
+                                        < round.ends().getOrDefault(copy.getKey(), -1L));
+    }
+
+    private boolean hasSameMirrors() {
+        return shifts.entrySet().stream()
+                .allMatch(shift -> {
+                    TopicMirror mirror = topics.mirrors().get(shift.getKey());
+                    return mirror != null
+                            && mirror.stage() == Stage.COPYING
+                            && mirror.producerShift() == shift.getValue();
+                });
+    }
+
+    private CompletableFuture<List<String>> finish(GroupRound round) {
+        if (pending == null) {
+            pending = round;
+            readMs = clock.wallMs();
+        }
+        // A stop also advances the last stable offset, so the stage is checked after it.
+        return round.requireStable(target)
+                .thenCompose(
+                        _ -> MirroredTopics.probe(target, round.ends().keySet(), ErrorCode.NONE))
+                .thenCompose(copying -> {
+                    copying.orThrow("copy to");
+                    requireVerified(round);
+                    pending = null;
+                    return round.commit(target);
+                })
+                .thenApply(problems -> {
+                    copiedMs = readMs;
+                    return Stream.concat(unreadable.stream(), problems.stream()).toList();
+                });
+    }
+
+    /// A mirror can be long enough and yet hold records that the source has replaced.
+    private void requireVerified(GroupRound round) {
+        var progress = topics.copier().progress();
+        for (TopicPartition partition : round.ends().keySet()) {
+            CopyProgress copy = progress.get(partition);
+            if (copy == null || copy.caughtUpMs() < readMs) {
+                throw new MirrorException(partition + " has not caught up with the source");
+            }
+        }
+    }
+}

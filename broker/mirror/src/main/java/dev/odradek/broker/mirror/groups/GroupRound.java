@@ -1,0 +1,157 @@
+package dev.odradek.broker.mirror.groups;
+
+import dev.odradek.broker.mirror.cluster.Futures;
+import dev.odradek.broker.mirror.cluster.LogOffset;
+import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.OffsetCommitRequest;
+import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestPartition;
+import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestTopic;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/// The offsets of the source's groups, and its log ends at a later time. Once the mirrors are
+/// stable up to those ends, they have all input and output of the work that the offsets stand for.
+public record GroupRound(
+        Map<String, Map<TopicPartition, Committed>> offsets, Map<TopicPartition, Long> ends) {
+    /// Reads the log ends of the topics, and keeps only the offsets in them.
+    public static CompletableFuture<GroupRound> of(
+            Map<String, Map<TopicPartition, Committed>> offsets,
+            RemoteCluster source,
+            Collection<String> topics) {
+        return LogOffset.END
+                .read(source, source.view().partitions(topics))
+                .thenApply(read -> {
+                    var ends = read.orThrow("read the source's end offset of");
+                    var kept = new TreeMap<>(offsets);
+                    kept.replaceAll((_, all) -> new TreeMap<>(all));
+                    kept.values().forEach(each -> each.keySet().retainAll(ends.keySet()));
+                    kept.values().removeIf(Map::isEmpty);
+                    return new GroupRound(kept, ends);
+                });
+    }
+
+    /// Fails, naming a partition, unless the cluster's last stable offsets have reached the ends.
+    public CompletableFuture<?> requireStable(RemoteCluster cluster) {
+        return LogOffset.LAST_STABLE
+                .read(cluster, ends.keySet())
+                .thenAccept(read -> {
+                    var stable = read.orThrow("read the " + cluster + "'s last stable offset of");
+                    for (var end : ends.entrySet()) {
+                        long offset = stable.getOrDefault(end.getKey(), -1L);
+                        if (offset < end.getValue()) {
+                            throw new MirrorException(
+                                    "%s is stable on the %s only up to offset %s of %s: records or the end of a transaction are missing"
+                                            .formatted(
+                                                    end.getKey(), cluster, offset, end.getValue()));
+                        }
+                    }
+                });
+    }
+
+    /// Commits the offsets that are ahead of the target's.
+    ///
+    /// @return a line for each group that would repeat or skip records on the target
+    public CompletableFuture<List<String>> commit(RemoteCluster target) {
+        var problems = new TreeMap<String, String>();
+        return Futures.inBatches(
+                        offsets.keySet(),
+                        GroupOffsets.GROUPS_PER_REQUEST,
+                        batch -> commit(target, batch, problems))
+                .thenApply(_ ->
+                        problems.entrySet().stream()
+                                .map(each -> "Group " + each.getKey() + ": " + each.getValue())
+                                .toList());
+    }
+
+    private CompletableFuture<?> commit(
+            RemoteCluster target, List<String> batch, Map<String, String> problems) {
+        var groups = new GroupOffsets(target);
+        return groups.find(batch)
+                .thenCompose(current -> {
+                    current.errors()
+                            .forEach((group, error) ->
+                                    problems.put(
+                                            group,
+                                            "Cannot read its offsets on the target: " + error));
+                    var requests = new ArrayList<OffsetCommitRequest>();
+                    current.values()
+                            .forEach((group, known) ->
+                                    requests.add(request(group, known, problems)));
+                    requests.removeIf(request -> request.topics().isEmpty());
+                    return Futures.all(
+                            requests, request -> send(target, groups, request, problems));
+                });
+    }
+
+    private OffsetCommitRequest request(
+            String group, Map<TopicPartition, Committed> current, Map<String, String> problems) {
+        var topics = new TreeMap<String, OffsetCommitRequestTopic>();
+        for (var entry : offsets.getOrDefault(group, Map.of()).entrySet()) {
+            TopicPartition partition = entry.getKey();
+            Committed wanted = entry.getValue();
+            Committed known = current.getOrDefault(partition, new Committed(-1, "", -1));
+            // Only a consumer of the mirror commits an epoch there.
+            boolean hasMoved = known.leaderEpoch() >= 0;
+            if (wanted.offset() > ends.getOrDefault(partition, -1L)) {
+                problems.put(
+                        group,
+                        "Its offset on the source is beyond the end of "
+                                + partition
+                                + ". Reset it, or exclude the group from --groups");
+            } else if (wanted.offset() < known.offset()) {
+                if (!hasMoved) {
+                    problems.put(
+                            group,
+                            "It is ahead on the target in "
+                                    + partition
+                                    + ". Reset it there, or exclude the group from --groups");
+                }
+            } else if (wanted.offset() > known.offset()
+                    || (!hasMoved && !wanted.metadata().equals(known.metadata()))) {
+                topics.computeIfAbsent(
+                                partition.topic(),
+                                name -> new OffsetCommitRequestTopic().name(name))
+                        .partitions()
+                        .add(
+                                new OffsetCommitRequestPartition()
+                                        .partitionIndex(partition.partition())
+                                        .committedOffset(wanted.offset())
+                                        .committedMetadata(wanted.metadata()));
+            }
+        }
+        return new OffsetCommitRequest().groupId(group).topics(List.copyOf(topics.values()));
+    }
+
+    /// The coordinator rejects a commit without a member ID if the group has members.
+    private static CompletableFuture<?> send(
+            RemoteCluster target,
+            GroupOffsets groups,
+            OffsetCommitRequest request,
+            Map<String, String> problems) {
+        String group = request.groupId();
+        return target.send(groups.coordinator(group), Apis.OFFSET_COMMIT, _ -> request)
+                .thenAccept(response -> {
+                    for (var topic : response.topics()) {
+                        for (var each : topic.partitions()) {
+                            if (each.errorCode() != 0) {
+                                problems.put(group, rejection(ErrorCode.of(each.errorCode())));
+                            }
+                        }
+                    }
+                });
+    }
+
+    private static String rejection(ErrorCode error) {
+        return error == ErrorCode.UNKNOWN_MEMBER_ID
+                ? "It has members on the target, so its offsets are not copied"
+                : "The target rejected its offsets with " + error;
+    }
+}

@@ -1,0 +1,116 @@
+package dev.odradek.broker.mirror.topics;
+
+import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.cluster.TopicConfigs;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.CopyWrite;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.ProduceRequest.PartitionProduceData;
+import dev.odradek.wire.message.ProduceRequest.TopicProduceData;
+import dev.odradek.wire.message.ProduceResponse;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/// Finds mirrors, and reads and writes their state.
+public final class MirroredTopics {
+    /// Topics of brokers that their metadata does not mark as internal.
+    private static final Pattern INTERNAL =
+            Pattern.compile(
+                    "__(consumer_offsets|transaction_state|share_group_state|remote_log_metadata)"
+                            + "|__amazon_msk_canary.*|__?redpanda[._].*|__confluent\\..*"
+                            + "|_confluent[-_](balancer|command|license|link|metadata|metrics|telemetry|tier).*");
+
+    private static final int PROBE_TIMEOUT_MS = 5_000;
+
+    private MirroredTopics() {}
+
+    /// Returns the matching names, without those of internal topics.
+    public static List<String> select(ClusterView view, Pattern pattern) {
+        return view.topics().entrySet().stream()
+                .filter(topic -> !topic.getValue().isInternal())
+                .map(Map.Entry::getKey)
+                .filter(pattern.asMatchPredicate().and(INTERNAL.asMatchPredicate().negate()))
+                .toList();
+    }
+
+    /// Refreshes the target's view, and returns the matching mirrors.
+    public static CompletableFuture<SortedMap<String, TopicMirror>> read(
+            RemoteCluster target, Pattern pattern) {
+        return configs(target, pattern)
+                .thenApply(
+                        configs -> mirrors(configs.orThrow("read the target's configs of topic")));
+    }
+
+    static CompletableFuture<Results<String, TopicConfigs>> configs(
+            RemoteCluster cluster, Pattern pattern) {
+        return cluster.refresh()
+                .thenCompose(view -> TopicConfigs.read(cluster, select(view, pattern)));
+    }
+
+    static SortedMap<String, TopicMirror> mirrors(Map<String, TopicConfigs> configs) {
+        var mirrors = new TreeMap<String, TopicMirror>();
+        configs.forEach((name, each) -> mirrors.compute(name, (_, _) -> each.mirror()));
+        return mirrors;
+    }
+
+    /// The controller rejects a state if the topic has reached a later stage, or is stopped.
+    static CompletableFuture<Results<String, Boolean>> store(
+            RemoteCluster target, Map<String, TopicMirror> states) {
+        var changes = new TreeMap<String, Map<String, Optional<String>>>();
+        states.forEach((name, state) ->
+                changes.put(name, Map.of(TopicMirror.CONFIG, Optional.of(state.toString()))));
+        return TopicConfigs.alter(target, changes);
+    }
+
+    /// Sends empty copy writes, whose error code shows the stage that each leader has reached.
+    ///
+    /// @return the log ends of the partitions that responded with `expected`
+    public static CompletableFuture<Results<TopicPartition, Long>> probe(
+            RemoteCluster target, Collection<TopicPartition> partitions, ErrorCode expected) {
+        return target.sendToLeaders(
+                partitions,
+                Apis.PRODUCE,
+                MirroredTopics::probeRequest,
+                (response, ends) -> addEnds(response, expected, ends));
+    }
+
+    private static ProduceRequest probeRequest(Map<String, List<Integer>> topics) {
+        var request = new ProduceRequest().acks(CopyWrite.ACKS).timeoutMs(PROBE_TIMEOUT_MS);
+        topics.forEach((name, indexes) -> {
+            var data = indexes.stream().map(i -> new PartitionProduceData().index(i)).toList();
+            request.topicData().add(new TopicProduceData().name(name).partitionData(data));
+        });
+        return request;
+    }
+
+    private static void addEnds(
+            ProduceResponse response, ErrorCode expected, Results<TopicPartition, Long> ends) {
+        for (var topic : response.responses()) {
+            for (var each : topic.partitionResponses()) {
+                var partition = new TopicPartition(topic.name(), each.index());
+                ErrorCode code = ErrorCode.of(each.errorCode());
+                CopyWrite position = CopyWrite.find(each.unknownTaggedFields());
+                if (code == expected && position != null) {
+                    ends.values().put(partition, position.endOffset());
+                } else if (code == ErrorCode.INVALID_REQUIRED_ACKS) {
+                    ends.fail(partition, code, "Its leader does not support mirrors");
+                } else if (position != null) {
+                    ends.fail(partition, code, "Its leader is in another stage");
+                } else {
+                    ends.fail(partition, code, each.errorMessage());
+                }
+            }
+        }
+    }
+}

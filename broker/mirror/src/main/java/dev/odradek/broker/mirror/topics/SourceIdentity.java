@@ -1,0 +1,79 @@
+package dev.odradek.broker.mirror.topics;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.Futures;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.MetadataResponse;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Detects that the source of a mirror was deleted or replaced.
+final class SourceIdentity {
+    private SourceIdentity() {}
+
+    /// Returns why the topic in `source` is not the one that was copied, or null if it may be.
+    static @Nullable String mismatch(
+            ClusterView source, String name, TopicMirror mirror, int partitions) {
+        ClusterView.Topic topic = source.topics().get(name);
+        Uuid copiedId = mirror.sourceTopicId();
+        if (!source.clusterId().equals(mirror.sourceClusterId())) {
+            return "The source is cluster "
+                    + source.clusterId()
+                    + ", not "
+                    + mirror.sourceClusterId();
+        }
+        if (topic == null) {
+            return "The source topic was deleted";
+        }
+        if (!topic.id().isZero() && !copiedId.isZero() && !topic.id().equals(copiedId)) {
+            return "The source topic was recreated: its ID is " + topic.id() + ", not " + copiedId;
+        }
+        return topic.leaders().size() < partitions
+                ? "The source topic has fewer partitions than its mirror"
+                : null;
+    }
+
+    /// Returns the halted states of the suspects for which every source broker shows a mismatch. A
+    /// halt is final, so neither stale metadata nor a missing permission may cause one.
+    static CompletableFuture<Map<String, TopicMirror>> confirm(
+            RemoteCluster source, Map<String, TopicMirror> suspects, ClusterView target) {
+        var halted = new TreeMap<>(suspects);
+        Collection<PeerAddress> brokers =
+                suspects.isEmpty() ? List.of() : source.view().brokers().values();
+        return Futures.all(
+                        brokers,
+                        broker ->
+                                source.describe(broker, suspects.keySet())
+                                        .thenAccept(response ->
+                                                retainConfirmed(halted, response, target)))
+                .thenApply(_ -> halted);
+    }
+
+    private static void retainConfirmed(
+            Map<String, TopicMirror> halted, MetadataResponse response, ClusterView target) {
+        ClusterView view = ClusterView.of(response);
+        for (var topic : response.topics()) {
+            ErrorCode error = ErrorCode.of(topic.errorCode());
+            boolean isCertain =
+                    error == ErrorCode.NONE || error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+            halted.computeIfPresent(
+                    requireNonNullElse(topic.name(), ""),
+                    (name, mirror) -> {
+                        String reason = mismatch(view, name, mirror, target.partitionCount(name));
+                        return reason == null || !isCertain || view.brokers().isEmpty()
+                                ? null
+                                : mirror.halted(reason);
+                    });
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.odradek.broker.mirror.topics;
+
+import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.Futures;
+import dev.odradek.broker.mirror.cluster.LogOffset;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.cluster.TopicConfigs;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.CopyWrite;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.MetadataResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// One attempt to make mirrors writable. Every step can be repeated. A topic drops out at its first
+/// error and the others continue, so that an offline partition delays only its own topic.
+public final class StopAttempt {
+    private final RemoteCluster target;
+    private final Results<String, TopicMirror> topics = new Results<>();
+    private final Map<TopicPartition, Long> ends = new TreeMap<>();
+
+    public StopAttempt(RemoteCluster target, Map<String, TopicMirror> mirrors) {
+        this.target = target;
+        mirrors.forEach((name, mirror) -> topics.values().put(name, mirror.closing()));
+    }
+
+    /// Ends copying for good, and returns the final log ends. The topics stay read-only.
+    public CompletableFuture<Map<TopicPartition, Long>> close() {
+        return fence().thenApply(_ -> {
+            topics.orThrow("close mirror");
+            return ends;
+        });
+    }
+
+    /// Runs all steps.
+    ///
+    /// @param onAbort called before a marker is sent, because its response can be lost
+    public CompletableFuture<?> finish(Consumer<OpenTransaction> onAbort) {
+        return fence().thenCompose(_ -> OpenTransaction.find(target, partitions()))
+                .thenCompose(found -> {
+                    var open = keep(found).values().stream().flatMap(List::stream).toList();
+                    open.forEach(onAbort);
+                    return OpenTransaction.abort(target, open).thenAccept(this::keep);
+                })
+                .thenCompose(_ -> LogOffset.LAST_STABLE.read(target, partitions()))
+                .thenAccept(this::keepStable)
+                .thenCompose(_ -> release())
+                .thenRun(() -> topics.orThrow("stop mirror"));
+    }
+
+    private CompletableFuture<?> fence() {
+        return MirroredTopics.store(target, topics.values())
+                .thenAccept(stored -> stored.errors().forEach(this::drop))
+                .thenCompose(_ -> MirroredTopics.probe(target, partitions(), CopyWrite.CLOSED))
+                .thenAccept(closed -> ends.putAll(keep(closed)))
+                .thenCompose(_ ->
+                        Futures.all(
+                                leaders(),
+                                leader ->
+                                        target.describe(leader, topics.values().keySet())
+                                                .thenAccept(this::keepComplete)));
+    }
+
+    private List<PeerAddress> leaders() {
+        return partitions().stream()
+                .map(target.view()::leaderAddress)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+    }
+
+    /// A leader that has closed a topic knows every partition that a copier can have written to.
+    private void keepComplete(MetadataResponse response) {
+        for (TopicPartition partition :
+                ClusterView.of(response).partitions(topics.values().keySet())) {
+            if (!ends.containsKey(partition)) {
+                drop(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "It is new");
+            }
+        }
+    }
+
+    /// The last stable offset passes a transaction only when its marker is replicated.
+    private void keepStable(Results<TopicPartition, Long> stable) {
+        keep(stable)
+                .forEach((partition, offset) -> {
+                    if (offset < ends.getOrDefault(partition, Long.MAX_VALUE)) {
+                        drop(partition, ErrorCode.CONCURRENT_TRANSACTIONS, "A transaction is open");
+                    }
+                });
+    }
+
+    private CompletableFuture<?> release() {
+        var changes = new TreeMap<String, Map<String, Optional<String>>>();
+        for (var topic : topics.values().entrySet()) {
+            Optional<String> limit =
+                    Optional.of(topic.getValue().maxMessageBytes())
+                            .filter(bytes -> bytes != TopicMirror.DEFAULT_SIZE_LIMIT)
+                            .map(String::valueOf);
+            changes.put(
+                    topic.getKey(),
+                    Map.of(TopicMirror.CONFIG, Optional.empty(), TopicMirror.SIZE_LIMIT, limit));
+        }
+        return TopicConfigs.alter(target, changes)
+                .thenAccept(altered -> altered.errors().forEach(this::drop));
+    }
+
+    private List<TopicPartition> partitions() {
+        for (String name : List.copyOf(topics.values().keySet())) {
+            if (target.view().partitionCount(name) == 0) {
+                drop(
+                        new TopicPartition(name, 0),
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                        "It is unknown");
+            }
+        }
+        return target.view().partitions(topics.values().keySet());
+    }
+
+    private <V> Map<TopicPartition, V> keep(Results<TopicPartition, V> results) {
+        results.errors()
+                .forEach((partition, error) -> drop(partition, error.code(), error.message()));
+        return results.values();
+    }
+
+    private void drop(TopicPartition partition, ErrorCode code, String message) {
+        drop(
+                partition.topic(),
+                new Results.Failure(code, "Partition " + partition.partition() + ": " + message));
+    }
+
+    private void drop(String topic, Results.Failure failure) {
+        topics.values().remove(topic);
+        topics.errors().putIfAbsent(topic, failure);
+    }
+}

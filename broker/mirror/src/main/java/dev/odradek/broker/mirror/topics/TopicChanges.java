@@ -1,0 +1,140 @@
+package dev.odradek.broker.mirror.topics;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.Futures;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.cluster.TopicConfigs;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreatePartitionsRequest;
+import dev.odradek.wire.message.CreatePartitionsRequest.CreatePartitionsTopic;
+import dev.odradek.wire.message.CreateTopicsRequest;
+import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
+import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopicConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The changes of the target that one round of [TopicFollower] has decided on.
+final class TopicChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicChanges.class);
+
+    private static final int EPOCH_DISTANCE = 1 << 20;
+    private static final int TIMEOUT_MS = 10_000;
+
+    /// A controller limits the metadata records of one request to 10,000.
+    private static final int RECORDS_PER_REQUEST = 5_000;
+
+    final Map<String, TopicMirror> states = new TreeMap<>();
+    final Map<String, Map<String, Optional<String>>> configs = new TreeMap<>();
+    final Map<String, Integer> partitionCounts = new TreeMap<>();
+
+    /// The reasons why topics do not match their sources yet.
+    final SortedMap<String, String> obstacles = new TreeMap<>();
+
+    boolean hasCreated;
+
+    private final List<CreatableTopic> created = new ArrayList<>();
+    private final RemoteCluster target;
+
+    TopicChanges(RemoteCluster target) {
+        this.target = target;
+    }
+
+    void create(String name, ClusterView source, TopicConfigs original, RandomGenerator random) {
+        ClusterView.Topic topic = requireNonNull(source.topics().get(name));
+        int epoch =
+                topic.leaders().stream().mapToInt(ClusterView.Leader::epoch).reduce(0, Math::max);
+        var mirror =
+                TopicMirror.copying(
+                        source.clusterId(),
+                        topic.id(),
+                        CopiedConfigs.sizeLimit(original),
+                        random.nextLong(TopicMirror.PRODUCER_ID_MIN),
+                        epoch + EPOCH_DISTANCE);
+        var overrides = new TreeMap<>(CopiedConfigs.of(original));
+        overrides.put(TopicMirror.CONFIG, mirror.toString());
+        overrides.put(TopicMirror.SIZE_LIMIT, "0");
+        var copy =
+                new CreatableTopic()
+                        .name(name)
+                        .numPartitions(topic.leaders().size())
+                        .replicationFactor((short) -1);
+        overrides.forEach((key, value) ->
+                copy.configs().add(new CreatableTopicConfig().name(key).value(value)));
+        created.add(copy);
+    }
+
+    /// States are stored apart from configs, so that a rejected config cannot delay them.
+    CompletableFuture<?> apply() {
+        int largest =
+                created.stream()
+                        .mapToInt(topic -> topic.numPartitions() + topic.configs().size())
+                        .max()
+                        .orElse(1);
+        return MirroredTopics.store(target, states)
+                .thenCompose(this::addPartitions)
+                .thenCompose(_ -> TopicConfigs.alter(target, configs))
+                .thenAccept(altered -> report("change its configs", altered))
+                .thenCompose(_ ->
+                        Futures.inBatches(
+                                created,
+                                Math.ceilDiv(RECORDS_PER_REQUEST, largest),
+                                this::createTopics));
+    }
+
+    /// A topic whose state the controller has just rejected may be stopped, and is left alone.
+    private CompletableFuture<?> addPartitions(Results<String, Boolean> stored) {
+        report("store its state", stored);
+        partitionCounts.keySet().retainAll(stored.values().keySet());
+        if (partitionCounts.isEmpty()) {
+            return completedFuture(true);
+        }
+        var request = new CreatePartitionsRequest().timeoutMs(TIMEOUT_MS);
+        partitionCounts.forEach((name, count) ->
+                request.topics()
+                        .add(
+                                new CreatePartitionsTopic()
+                                        .name(name)
+                                        .count(count)
+                                        .assignments(null)));
+        return target.sendToAny(Apis.CREATE_PARTITIONS, _ -> request)
+                .thenAccept(response -> {
+                    var results = new Results<String, Boolean>();
+                    for (var each : response.results()) {
+                        results.add(each.name(), each.errorCode(), each.errorMessage(), true);
+                    }
+                    report("add partitions", results);
+                });
+    }
+
+    private CompletableFuture<?> createTopics(List<CreatableTopic> topics) {
+        var request = new CreateTopicsRequest().topics(topics).timeoutMs(TIMEOUT_MS);
+        return target.sendToAny(Apis.CREATE_TOPICS, _ -> request)
+                .thenAccept(response -> {
+                    var results = new Results<String, Boolean>();
+                    for (var each : response.topics()) {
+                        results.add(each.name(), each.errorCode(), each.errorMessage(), true);
+                    }
+                    results.values().keySet().forEach(name -> LOG.info("Created mirror {}", name));
+                    report("create its mirror", results);
+                    hasCreated |= !results.values().isEmpty();
+                });
+    }
+
+    private void report(String action, Results<String, ?> results) {
+        results.errors()
+                .forEach((name, error) -> obstacles.put(name, "Cannot " + action + ": " + error));
+    }
+}

@@ -1,0 +1,265 @@
+package dev.odradek.broker.mirror.topics;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.cluster.TopicConfigs;
+import dev.odradek.broker.mirror.copy.CopiedTopic;
+import dev.odradek.broker.mirror.copy.RecordCopier;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.metadata.TopicMirror.Stage;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the matching mirrors in step with the source's topics, and feeds them to a [RecordCopier].
+/// Each round starts from what both clusters report, so any number of followers can run at once.
+public final class TopicFollower implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
+
+    private static final long CAUGHT_UP_PERIOD_MS = 60_000;
+    private static final long CAUGHT_UP_PERIOD_MIN_MS = 5_000;
+
+    private final RemoteCluster source;
+    private final RemoteCluster target;
+    private final Pattern pattern;
+    private final @Nullable RandomGenerator random;
+    private final RecordCopier copier;
+    private final Map<String, CopiedTopic> copied = new TreeMap<>();
+
+    /// Halts that the target does not report yet.
+    private final Map<String, TopicMirror> halts = new TreeMap<>();
+
+    /// Topics that were seen to stop. They are not created again if they are deleted.
+    private final Set<String> stopped = new HashSet<>();
+
+    private Map<String, Map<String, Optional<String>>> proposedConfigs = Map.of();
+    private Results<String, TopicConfigs> targetConfigs = new Results<>();
+    private SortedMap<String, TopicMirror> mirrors = new TreeMap<>();
+    private TopicChanges lastRound;
+
+    /// @param random chooses the producer shifts of new mirrors; null to create none
+    public TopicFollower(
+            RemoteCluster source,
+            RemoteCluster target,
+            Clock clock,
+            Pattern pattern,
+            long bytesPerSecond,
+            @Nullable RandomGenerator random) {
+        this.source = source;
+        this.target = target;
+        this.pattern = pattern;
+        this.random = random;
+        this.copier = new RecordCopier(source, target, clock, bytesPerSecond, this::onHalt);
+        this.lastRound = new TopicChanges(target);
+    }
+
+    public RecordCopier copier() {
+        return copier;
+    }
+
+    /// The matching mirrors, as of the latest round.
+    public SortedMap<String, TopicMirror> mirrors() {
+        return Collections.unmodifiableSortedMap(mirrors);
+    }
+
+    /// Returns why topics differed from their sources in the latest round, apart from records.
+    public List<String> obstacles() {
+        return lastRound.obstacles.entrySet().stream()
+                .map(each -> "Topic " + each.getKey() + ": " + each.getValue())
+                .toList();
+    }
+
+    /// Whether the latest round created mirrors, which the next one starts to copy.
+    public boolean hasCreated() {
+        return lastRound.hasCreated;
+    }
+
+    /// Returns the matching source topics that are mirrored, or have yet to be.
+    public List<String> expected() {
+        return MirroredTopics.select(source.view(), pattern).stream()
+                .filter(name -> !isOrdinary(name))
+                .toList();
+    }
+
+    /// Returns the matching source topics whose names belong to ordinary topics of the target.
+    public List<String> skipped() {
+        return MirroredTopics.select(source.view(), pattern).stream()
+                .filter(this::isOrdinary)
+                .toList();
+    }
+
+    private boolean isOrdinary(String name) {
+        return !mirrors.containsKey(name)
+                && (stopped.contains(name) || targetConfigs.values().containsKey(name));
+    }
+
+    /// Runs one round. Halts are stored first, because the source may be unreachable.
+    public CompletableFuture<?> follow() {
+        return MirroredTopics.configs(target, pattern)
+                .thenAccept(this::onTargetConfigs)
+                .thenCompose(_ -> MirroredTopics.store(target, new TreeMap<>(halts)))
+                .thenCompose(_ -> MirroredTopics.configs(source, pattern))
+                .thenCompose(this::reconcile);
+    }
+
+    private void onTargetConfigs(Results<String, TopicConfigs> configs) {
+        mirrors.keySet().stream().filter(configs.values()::containsKey).forEach(stopped::add);
+        targetConfigs = configs;
+        mirrors = MirroredTopics.mirrors(configs.values());
+        stopped.removeAll(mirrors.keySet());
+        halts.entrySet()
+                .removeIf(halt -> {
+                    TopicMirror stored = mirrors.get(halt.getKey());
+                    return stored == null
+                            ? stopped.contains(halt.getKey())
+                            : stored.stage() != Stage.COPYING || !stored.mayBecome(halt.getValue());
+                });
+        halts.forEach(mirrors::replace);
+    }
+
+    private void onHalt(String name, String reason) {
+        CopiedTopic topic = copied.get(name);
+        if (topic != null) {
+            halt(name, topic.mirror().halted(reason));
+        }
+    }
+
+    private void halt(String name, TopicMirror halted) {
+        LOG.error("Mirror {} has halted: {}", name, halted.haltReason());
+        halts.put(name, halted);
+        mirrors.computeIfPresent(name, (_, known) -> known.mayBecome(halted) ? halted : known);
+        // Stored at once, since a restarted copier may not find the cause. Rounds retry a failure.
+        var _ = MirroredTopics.store(target, Map.of(name, halted));
+    }
+
+    private CompletableFuture<?> reconcile(Results<String, TopicConfigs> originals) {
+        var changes = new TopicChanges(target);
+        var suspects = new TreeMap<String, TopicMirror>();
+        var proposed = new TreeMap<String, Map<String, Optional<String>>>();
+        ClusterView view = source.view();
+        for (String name : expected()) {
+            TopicConfigs original = originals.values().get(name);
+            var error = originals.errors().getOrDefault(name, targetConfigs.errors().get(name));
+            if (original == null || error != null) {
+                changes.obstacles.put(
+                        name,
+                        "Cannot read its configs on the "
+                                + (original == null ? source : target)
+                                + ": "
+                                + requireNonNullElse(error, "It is new"));
+            } else if (!mirrors.containsKey(name)) {
+                if (random != null) {
+                    changes.create(name, view, original, random);
+                } else {
+                    changes.obstacles.put(
+                            name,
+                            "It has no mirror. Copy it with 'run', or exclude it from --topics");
+                }
+            }
+        }
+        Set<String> wasCopied = Set.copyOf(copied.keySet());
+        copied.clear();
+        for (var entry : mirrors.entrySet()) {
+            String name = entry.getKey();
+            TopicMirror mirror = entry.getValue();
+            // The pattern may also match mirrors of other clusters, which have their own copiers.
+            boolean isOurs =
+                    mirror.sourceClusterId().equals(view.clusterId())
+                            || view.topics().containsKey(name)
+                            || wasCopied.contains(name);
+            if (!isOurs || mirror.stage() == Stage.HALTED) {
+                continue;
+            }
+            TopicConfigs original = originals.values().get(name);
+            String mismatch =
+                    SourceIdentity.mismatch(view, name, mirror, target.view().partitionCount(name));
+            if (mismatch != null) {
+                changes.obstacles.put(
+                        name, mismatch + ", unless metadata is stale or permissions are missing");
+                suspects.put(name, mirror);
+            } else if (original != null && mirror.stage() == Stage.COPYING) {
+                TopicMirror next = followState(name, mirror, original, changes);
+                proposed.put(name, followConfigs(name, next, original, changes));
+            }
+        }
+        proposedConfigs = proposed;
+        suspects.values().removeIf(mirror -> mirror.stage() != Stage.COPYING);
+        copier.copy(List.copyOf(copied.values()));
+        return changes.apply()
+                .whenComplete((_, _) -> lastRound = changes)
+                .thenCompose(_ -> SourceIdentity.confirm(source, suspects, target.view()))
+                .thenAccept(confirmed -> confirmed.forEach(this::halt));
+    }
+
+    private TopicMirror followState(
+            String name, TopicMirror mirror, TopicConfigs original, TopicChanges changes) {
+        int partitions = target.view().partitionCount(name);
+        long tombstoneRetentionMs = CopiedConfigs.tombstoneRetentionMs(original);
+        copied.put(name, new CopiedTopic(name, partitions, mirror, tombstoneRetentionMs));
+        TopicMirror next = mirror.withMaxMessageBytes(CopiedConfigs.sizeLimit(original));
+        if (!next.equals(mirror)) {
+            changes.obstacles.put(name, "Its new size limit is being copied");
+        }
+        // The copier's progress may still be that of a deleted mirror with this name.
+        long caughtUpMs =
+                proposedConfigs.containsKey(name) ? copier.caughtUpMs(name) : TopicMirror.NEVER;
+        if (source.view().partitionCount(name) > partitions) {
+            changes.obstacles.put(name, "Its new partitions are being created");
+            changes.partitionCounts.put(name, source.view().partitionCount(name));
+        } else if (caughtUpMs - mirror.caughtUpMs() >= caughtUpPeriodMs(tombstoneRetentionMs)) {
+            next = next.caughtUp(caughtUpMs);
+        }
+        if (!next.equals(mirror) || changes.partitionCounts.containsKey(name)) {
+            changes.states.put(name, next);
+        }
+        return next;
+    }
+
+    /// Aims at one metadata record per second for all topics together, within the five minutes that
+    /// alerts allow. A restarted copier may halt a compacted topic whose stored time is too old.
+    private long caughtUpPeriodMs(long tombstoneRetentionMs) {
+        long periodMs =
+                Math.clamp(mirrors.size() * 1_000L, CAUGHT_UP_PERIOD_MS, 4 * CAUGHT_UP_PERIOD_MS);
+        return tombstoneRetentionMs < 0
+                ? periodMs
+                : Math.clamp(tombstoneRetentionMs / 10, CAUGHT_UP_PERIOD_MIN_MS, periodMs);
+    }
+
+    /// A change waits for a second round, so that a recreated topic halts its mirror before a
+    /// shorter retention can delete the only copy.
+    private Map<String, Optional<String>> followConfigs(
+            String name, TopicMirror mirror, TopicConfigs original, TopicChanges changes) {
+        var proposed =
+                CopiedConfigs.changes(original, requireNonNull(targetConfigs.values().get(name)));
+        if (!proposed.isEmpty()) {
+            changes.obstacles.put(name, "Its configs " + proposed.keySet() + " are being copied");
+            if (proposed.equals(proposedConfigs.get(name))) {
+                var fenced = new TreeMap<>(proposed);
+                fenced.put(TopicMirror.CONFIG, Optional.of(mirror.toString()));
+                changes.configs.put(name, fenced);
+            }
+        }
+        return proposed;
+    }
+
+    @Override
+    public void close() {
+        copier.close();
+    }
+}
