@@ -293,9 +293,7 @@ final class Exchange {
         for (var topic : response.topics()) {
             for (var result : topic.partitions()) {
                 Pending asked = take(topic.name(), result.partitionIndex());
-                // A cleanup policy that forbids the deletion would forbid a retry too.
-                boolean isForbidden = result.errorCode() == ErrorCode.POLICY_VIOLATION.code();
-                if (asked != null && (isForbidden || succeeded(asked, result.errorCode()))) {
+                if (asked != null && succeeded(asked, result.errorCode())) {
                     asked.copy.onTrimmed(asked.offset);
                 }
             }

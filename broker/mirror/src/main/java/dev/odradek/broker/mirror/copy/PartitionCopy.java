@@ -172,6 +172,7 @@ final class PartitionCopy {
             return;
         }
         position = committed;
+        caughtUp.onCopied(end());
         step = Call.READ_TAIL;
         if (end() == 0) {
             onTail(0, BatchFingerprint.NONE);
@@ -192,7 +193,7 @@ final class PartitionCopy {
                 case COMPARE -> compare(fetched);
                 case CHECK_END -> {
                     shortSinceMs = NEVER;
-                    retry("The source's leader has not yet committed offset " + (end() - 1));
+                    retry(notCommitted());
                 }
                 default -> accept(fetched);
             }
@@ -204,6 +205,10 @@ final class PartitionCopy {
                     "The %s returned an invalid batch for offset %s: %s"
                             .formatted(call.cluster(), offset(call), e.getMessage()));
         }
+    }
+
+    private String notCommitted() {
+        return "The source's leader has not yet committed offset " + (fetchOffset - 1);
     }
 
     private void onOutOfRange(Call call) {
@@ -297,6 +302,7 @@ final class PartitionCopy {
         shortSinceMs = NEVER;
         if (fetched.highWatermark() < fetchOffset) {
             // A new leader learns the high watermark only when its followers have fetched.
+            obstacle = notCommitted();
             return;
         }
         CopiedBatches batches = rewrite(fetched.records(), fetchOffset);

@@ -1,0 +1,103 @@
+package dev.odradek.broker.mirror.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.ControlRecordType;
+import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EndTxnMarker;
+import dev.odradek.wire.record.RecordBatchBuilder;
+import dev.odradek.wire.record.RecordBatchView;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class CopiedBatchesTest {
+    private static final TopicMirror MIRROR = TopicMirror.copying("cluster", Uuid.ZERO, -1, 42, 0);
+
+    private final FakeLog source = new FakeLog();
+
+    @Test
+    void neverGivesACorruptBatchAValidChecksum() {
+        RecordBatchView corrupt = source.append("a").append("b").batches.getLast();
+        corrupt.buffer().setByte(corrupt.endAt() - 2, 'x');
+        assertThat(rewrite(0).records()).containsExactly("0=a");
+        assertThatThrownBy(() -> rewrite(1)).hasMessageContaining("wrong checksum");
+    }
+
+    @Test
+    void stopsAtABatchOfALaterLeader() {
+        source.append("a").epoch++;
+        source.append("b");
+        assertThat(rewrite(0).records()).containsExactly("0=a");
+    }
+
+    @Test
+    void cutsABatchThatStartsBeforeThePosition() {
+        source.append("a", "b", "c");
+        assertThat(rewrite(2).records()).containsExactly("2=c");
+        assertThat(rewrite(2).batches.getFirst().lastSequence()).isEqualTo(2);
+    }
+
+    @Test
+    void keepsMarkersAndEmptiesOtherControlBatches() {
+        ByteBuf other = Unpooled.buffer();
+        try (var batch = new RecordBatchBuilder(other, Codec.NONE).baseOffset(1)) {
+            ControlRecords.append(batch, 0, ControlRecordType.LEADER_CHANGE, Unpooled.EMPTY_BUFFER);
+            batch.finish();
+        }
+        source.add(ControlRecords.markerBatch(7, (short) 0, 0, new EndTxnMarker(false, 3)))
+                .add(other);
+        FakeLog copy = rewrite(0);
+        assertThat(copy.batches)
+                .extracting(RecordBatchView::isControl)
+                .containsExactly(true, false);
+        assertThat(copy.batches)
+                .extracting(RecordBatchView::producerId)
+                .containsExactly(MIRROR.shift(7), -1L);
+        assertThat(copy.batches.getLast().recordCount()).isZero();
+        assertThat(copy.end).isEqualTo(2);
+    }
+
+    @Test
+    void convertsOldMessages() {
+        // Offset, length, checksum, magic 0 and attributes, no key, and a value.
+        ByteBuf message =
+                Unpooled.buffer()
+                        .writeLong(5)
+                        .writeInt(15)
+                        .writeInt(0)
+                        .writeShort(0)
+                        .writeInt(-1)
+                        .writeInt(1)
+                        .writeByte('a');
+        message.setInt(
+                BatchLayout.PREFIX_BYTES, new RecordBatchView().wrap(message, 0).computeCrc());
+        source.add(message);
+        assertThat(rewrite(0).records()).containsExactly("5=a");
+    }
+
+    @Test
+    void fingerprintToleratesMissingRecordsButNotChangedOnes() {
+        BatchFingerprint whole = fingerprint(source.append("a", "b", "c"));
+        assertThat(whole.contradicts(fingerprint(new FakeLog().append("a", "b")))).isFalse();
+        assertThat(whole.contradicts(fingerprint(new FakeLog().append("a", "x")))).isTrue();
+    }
+
+    private static BatchFingerprint fingerprint(FakeLog log) {
+        return BatchFingerprint.of(log.read(0, 1, true), 3);
+    }
+
+    private FakeLog rewrite(long from) {
+        CopiedBatches batches =
+                CopiedBatches.rewrite(source.read(from, 1_000, true), from, 0, MIRROR);
+        FakeLog copy = new FakeLog().add(Objects.requireNonNull(batches).bytes());
+        assertThat(copy.batches).allMatch(RecordBatchView::isCrcValid);
+        return copy;
+    }
+}

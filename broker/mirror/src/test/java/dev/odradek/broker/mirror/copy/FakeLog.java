@@ -1,0 +1,100 @@
+package dev.odradek.broker.mirror.copy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.BatchScanner;
+import dev.odradek.wire.record.RecordBatchBuilder;
+import dev.odradek.wire.record.RecordBatchView;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// A partition whose state a test sets directly.
+final class FakeLog {
+    static final long PRODUCER_ID = 7;
+
+    final List<RecordBatchView> batches = new ArrayList<>();
+    int leader;
+    int epoch;
+    long start;
+    long end;
+    long highWatermarkMax = Long.MAX_VALUE;
+
+    /// Appends one batch.
+    FakeLog append(String... values) {
+        ByteBuf bytes = Unpooled.buffer();
+        try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
+            batch.baseOffset(end)
+                    .leaderEpoch(epoch)
+                    .producer(PRODUCER_ID, (short) 0, (int) end & 0xFFFF);
+            for (String value : values) {
+                batch.append(1_000, null, value.getBytes(UTF_8));
+            }
+            batch.finish();
+        }
+        return add(bytes);
+    }
+
+    FakeLog add(ByteBuf bytes) {
+        for (var scanner = new BatchScanner().over(bytes); scanner.next(); ) {
+            batches.add(new RecordBatchView().wrap(bytes, scanner.batch().at()));
+            end = batches.getLast().nextOffset();
+        }
+        return this;
+    }
+
+    /// Elects a leader that lacks the records from `offset` on.
+    FakeLog truncate(long offset) {
+        batches.removeIf(batch -> batch.lastOffset() >= offset);
+        end = offset;
+        epoch++;
+        return this;
+    }
+
+    long highWatermark() {
+        return Math.min(end, highWatermarkMax);
+    }
+
+    long endOfEpoch(int asked) {
+        return batches.stream()
+                .filter(batch -> batch.partitionLeaderEpoch() > asked)
+                .mapToLong(RecordBatchView::baseOffset)
+                .findFirst()
+                .orElse(end);
+    }
+
+    ByteBuf read(long offset, int bytesMax, boolean atLeastOne) {
+        ByteBuf out = Unpooled.buffer(0);
+        for (RecordBatchView batch : batches) {
+            if (batch.lastOffset() >= offset && batch.lastOffset() < highWatermark()) {
+                if (out.readableBytes() + batch.sizeBytes() > bytesMax
+                        && (out.isReadable() || !atLeastOne)) {
+                    break;
+                }
+                out.writeBytes(batch.slice());
+            }
+        }
+        return out;
+    }
+
+    /// Returns `offset=value` for each record from the log start on.
+    List<String> records() {
+        var records = new ArrayList<String>();
+        for (RecordBatchView batch : batches) {
+            try (var record = CopiedBatches.records(batch)) {
+                while (record.next()) {
+                    if (record.offset() >= start) {
+                        records.add(
+                                record.offset()
+                                        + "="
+                                        + Objects.requireNonNull(record.value()).toString(UTF_8));
+                    }
+                }
+            }
+        }
+        return records;
+    }
+}

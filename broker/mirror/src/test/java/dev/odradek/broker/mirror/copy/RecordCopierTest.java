@@ -1,0 +1,295 @@
+package dev.odradek.broker.mirror.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.record.RecordBatchView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// All times are simulated.
+class RecordCopierTest {
+    private static final int MIB = 1 << 20;
+
+    private final SimClock clock = new SimClock();
+    private final SimTasks tasks = new SimTasks(clock, new Random(1));
+    private final TaskQueue loop = tasks.queue("mirror", 1_000);
+    private final FakeBrokers source = new FakeBrokers(true, loop);
+    private final FakeBrokers target = new FakeBrokers(false, loop);
+    private final FakeLog original = source.log(0);
+    private final FakeLog copy = target.log(0);
+    private final List<String> halts = new ArrayList<>();
+    private TopicMirror mirror = TopicMirror.copying(FakeBrokers.CLUSTER_ID, Uuid.ZERO, -1, 42, 0);
+    private long tombstoneRetentionMs = -1;
+    private long bytesPerSecond;
+
+    /// Redpanda 31659.
+    @Test
+    void keepsProducerIdsApartWithoutAnAllocator() {
+        original.append("a", "b");
+        assertComplete(start());
+        assertThat(copy.batches.getFirst().producerId())
+                .isEqualTo((1L << 62) + 42 + FakeLog.PRODUCER_ID);
+        assertThat(copy.batches).allMatch(RecordBatchView::isCrcValid);
+    }
+
+    /// Redpanda 30785.
+    @Test
+    void logStartNeverOvertakesTheSource() {
+        original.append("a", "b", "c").append("d").start = 1;
+        assertComplete(start());
+        assertThat(copy.records()).containsExactly("1=b", "2=c", "3=d");
+    }
+
+    /// Redpanda 30996.
+    @Test
+    void logStartOfIdlePartitionFollows() {
+        original.append("a").append("b");
+        RecordCopier copier = start();
+        original.start = 2;
+        assertComplete(copier);
+    }
+
+    /// Redpanda 28417.
+    @Test
+    void onePartitionCopiesMegabytesPerRoundTrip() {
+        start();
+        fill(original, 24);
+        tasks.runForMs(20 * FakeBrokers.ROUND_TRIP_MS);
+        assertThat(copy.end).isEqualTo(original.end);
+    }
+
+    /// Redpanda 30261.
+    @Test
+    void waitsForRestartedSourceWithLowerOffsets() {
+        original.append("a").append("b");
+        RecordCopier copier = start();
+        original.epoch++;
+        original.highWatermarkMax = 0;
+        tasks.runForMs(3 * PartitionCopy.SHORT_SOURCE_GRACE_MS);
+        assertThat(progress(copier).matches(2)).isFalse();
+        assertThat(progress(copier).obstacle()).contains("not yet committed offset 1");
+        original.append("c").highWatermarkMax = Long.MAX_VALUE;
+        assertComplete(copier);
+    }
+
+    /// Kafka pull request 22248.
+    @Test
+    void haltsWhenRecordsExpireBeforeTheyAreCopied() {
+        original.append("a");
+        start();
+        original.append("b").append("c").start = 2;
+        assertHalts("offsets 1 to 1 were deleted", "0=a");
+    }
+
+    /// Kafka pull request 22248. The source has no topic IDs.
+    @Test
+    void haltsWhenTheTopicIsRecreated() {
+        original.append("a").append("b");
+        start();
+        source.logs.set(0, new FakeLog());
+        assertHalts("truncated to offset 0", "0=a", "1=b");
+    }
+
+    @Test
+    void haltsWhenTheSourceLacksOnlyTheLastRecord() {
+        original.append("a").append("b");
+        start().close();
+        original.truncate(1);
+        start();
+        assertHalts("shorter than the copy", "0=a", "1=b");
+    }
+
+    @Test
+    void haltsAfterUncleanElectionEvenIfTheLastBatchIsEqual() {
+        original.append("a").append("b");
+        start();
+        original.truncate(0).append("x").append("b").append("c");
+        assertHalts("truncated to offset 0", "0=a", "1=b");
+    }
+
+    @Test
+    void deletesNothingForASourceThatChangedWhileNoCopierRan() {
+        original.append("a").append("b");
+        start().close();
+        original.truncate(1).append("x").append("c").start = 1;
+        start();
+        assertHalts("differ from the copy", "0=a", "1=b");
+    }
+
+    @Test
+    void continuesAfterCompactionRemovedTheLastCopiedBatch() {
+        tombstoneRetentionMs = 60_000;
+        original.append("a").append("b");
+        start().close();
+        original.append("c").batches.remove(1);
+        start();
+        assertThat(copy.records()).containsExactly("0=a", "1=b", "2=c");
+    }
+
+    @Test
+    void haltsAfterALongPauseOnlyIfTombstonesMayBeMissing() {
+        tombstoneRetentionMs = 20_000;
+        original.append("a");
+        pause(start());
+        original.append("b");
+        RecordCopier second = start();
+        assertComplete(second);
+        pause(second);
+        original.append("tombstone").append("d").batches.remove(2);
+        start();
+        assertHalts("tombstones may be missing", "0=a", "1=b");
+    }
+
+    @Test
+    void copiesGapsInsideAndAtTheEnd() {
+        tombstoneRetentionMs = 60_000;
+        original.append("a").end = 1L << 33;
+        original.append("b").end += 5;
+        start().close();
+        assertComplete(start());
+    }
+
+    @Test
+    void takesNoEmptyResponseForAGapWithoutCompaction() {
+        original.append("a").end = 5;
+        assertThat(progress(start()).obstacle()).contains("no records for offset 1");
+        assertThat(copy.end).isEqualTo(1);
+    }
+
+    @Test
+    void copiesEmptyPartitionThatEndsAboveZero() {
+        original.start = 50;
+        original.end = 50;
+        start().close();
+        assertComplete(start());
+    }
+
+    @Test
+    void reportsKafkaLeaderOnTheTarget() {
+        original.append("a");
+        target.writeError = ErrorCode.INVALID_REQUIRED_ACKS;
+        RecordCopier copier = start();
+        assertThat(progress(copier).obstacle()).contains("runs Apache Kafka");
+        assertThat(progress(copier).lag()).isEqualTo(-1);
+        target.writeError = ErrorCode.NONE;
+        assertComplete(copier);
+    }
+
+    @Test
+    void stalledTargetBrokerTakesOnlyItsShareOfMemory() {
+        for (int i = 1; i <= 30; i++) {
+            target.log(i).leader = 1;
+        }
+        source.log(30);
+        start();
+        target.stalledBroker = 1;
+        source.logs.forEach(log -> fill(log, 1));
+        tasks.runForMs(5_000);
+        assertThat(copy.end).isEqualTo(original.end);
+        assertThat(source.fetchedBytes).isLessThan(9 * MIB);
+    }
+
+    @Test
+    void stalledSourceBrokerDelaysOnlyItsPartitions() {
+        source.log(1).leader = 1;
+        start();
+        source.stalledBroker = 1;
+        fill(original, 8);
+        tasks.runForMs(1_000);
+        assertThat(copy.end).isEqualTo(original.end);
+    }
+
+    @Test
+    void sharesTheRateAmongPartitions() {
+        bytesPerSecond = MIB;
+        for (int i = 0; i < 3; i++) {
+            fill(source.log(i), 8);
+        }
+        assertThat(start().copiedBytes()).isBetween(4L * MIB, 6L * MIB);
+        assertThat(target.logs).allMatch(log -> log.end >= 8);
+    }
+
+    @Test
+    void honorsThrottleTime() {
+        source.throttleMs = 2_000;
+        assertThat(progress(start()).obstacle()).isNull();
+        assertThat(source.fetches).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void twoCopiersSurviveElectionsAndLostWrites(long seed) {
+        var random = new Random(seed);
+        RecordCopier first = start();
+        RecordCopier second = start();
+        for (int i = 0; i < 300; i++) {
+            switch (random.nextInt(20)) {
+                case 0 -> original.epoch++;
+                case 1 -> target.losesNextWrite = true;
+                case 2 -> original.start = random.nextLong(original.start, copy.end + 1);
+                default -> original.append("a" + i, "b" + i);
+            }
+            tasks.runForMs(random.nextInt(200));
+        }
+        assertComplete(first);
+        assertComplete(second);
+    }
+
+    /// Starts a copier and runs it for five seconds.
+    private RecordCopier start() {
+        target.log(source.logs.size() - 1);
+        RemoteCluster from = source.client();
+        RemoteCluster to = target.client();
+        var copier =
+                new RecordCopier(from, to, clock, bytesPerSecond, (_, reason) -> halts.add(reason));
+        var topic =
+                new CopiedTopic(
+                        FakeBrokers.TOPIC, source.logs.size(), mirror, tombstoneRetentionMs);
+        var _ = from.refresh().runAfterBoth(to.refresh(), () -> copier.copy(List.of(topic)));
+        tasks.runForMs(5_000);
+        return copier;
+    }
+
+    private void pause(RecordCopier copier) {
+        mirror = mirror.caughtUp(copier.caughtUpMs(FakeBrokers.TOPIC));
+        copier.close();
+        tasks.runForMs(2 * tombstoneRetentionMs);
+    }
+
+    private static void fill(FakeLog log, int mebibytes) {
+        for (int i = 0; i < 8 * mebibytes; i++) {
+            log.append("x".repeat(MIB / 8 - 100));
+        }
+    }
+
+    private static CopyProgress progress(RecordCopier copier) {
+        return copier.progress().firstEntry().getValue();
+    }
+
+    private void assertComplete(RecordCopier copier) {
+        tasks.runForMs(10_000);
+        assertThat(halts).isEmpty();
+        assertThat(copy.records()).isEqualTo(original.records());
+        assertThat(copy.start).isEqualTo(original.start);
+        assertThat(copy.end).isEqualTo(original.end);
+        assertThat(progress(copier))
+                .matches(progress -> progress.matches(original.end) && progress.obstacle() == null);
+    }
+
+    private void assertHalts(String reason, String... keptRecords) {
+        tasks.runForMs(2 * PartitionCopy.SHORT_SOURCE_GRACE_MS);
+        assertThat(halts).singleElement().asString().contains("orders-0", reason);
+        assertThat(copy.records()).containsExactly(keptRecords);
+    }
+}
