@@ -23,6 +23,7 @@ import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.share.ShareSettings;
 import dev.odradek.groups.streams.StreamsSettings;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.OffsetCommitKey;
@@ -151,6 +152,23 @@ class CommittedOffsetsTest {
                 .isEqualTo(ErrorCode.OFFSET_METADATA_TOO_LARGE);
         assertThat(commit("", -1, -7)).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(commit("", -1, -1)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aLateCommitOfACopierDoesNotRewindTheGroup() {
+        commit("", -1, 8);
+
+        assertThat(offsetAfterCopying(5)).isEqualTo(8);
+        assertThat(offsetAfterCopying(9)).isEqualTo(9);
+    }
+
+    private long offsetAfterCopying(long offset) {
+        OffsetCommitRequest request = commitRequest("", -1, offset, "");
+        var tags = List.of(PrivateTag.FORWARD_ONLY.field(new byte[0]));
+        request.topics().getFirst().partitions().getFirst().unknownTaggedFields(tags);
+        assertThat(error(scenario.commit(request, 9).get())).isEqualTo(ErrorCode.NONE);
+        var group = scenario.sendOffsetFetch(0, false).get().groups().getFirst();
+        return group.topics().getFirst().partitions().getFirst().committedOffset();
     }
 
     @Test

@@ -44,7 +44,9 @@ public enum PrivateTag {
     /// DescribeLogDirs: the clients that send legacy request versions, for the console.
     OLD_CLIENTS(0x4F56),
     /// Produce: the leader epoch and the log end offset of a mirror's partition.
-    COPY_WRITE(0x4F57);
+    COPY_WRITE(0x4F57),
+    /// OffsetCommit: present if the offset must not replace a higher one.
+    FORWARD_ONLY(0x4F58);
 
     private final int number;
 

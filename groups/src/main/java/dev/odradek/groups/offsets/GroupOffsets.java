@@ -79,7 +79,7 @@ public final class GroupOffsets {
         this.events = events;
         offsets = new OffsetTable(undo);
         transactions = new OpenTransactions(undo);
-        offsetCommit = new OffsetCommit(settings, topicIds, writesTopicIds);
+        offsetCommit = new OffsetCommit(offsets, settings, topicIds, writesTopicIds);
         offsetFetch = new OffsetFetch(offsets, transactions, topicIds);
     }
 

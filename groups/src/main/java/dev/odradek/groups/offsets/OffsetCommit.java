@@ -2,6 +2,7 @@ package dev.odradek.groups.offsets;
 
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.OffsetCommitRequest;
@@ -24,14 +25,17 @@ final class OffsetCommit {
     /// Only version 1 of OffsetCommit lets the client set the time from which an offset expires.
     private static final long NO_TIMESTAMP = -1;
 
+    private final OffsetTable offsets;
     private final CommittedOffsetSettings settings;
     private final Function<String, Uuid> topicIds;
     private final BooleanSupplier writesTopicIds;
 
     OffsetCommit(
+            OffsetTable offsets,
             CommittedOffsetSettings settings,
             Function<String, Uuid> topicIds,
             BooleanSupplier writesTopicIds) {
+        this.offsets = offsets;
         this.settings = settings;
         this.topicIds = topicIds;
         this.writesTopicIds = writesTopicIds;
@@ -57,7 +61,8 @@ final class OffsetCommit {
                                 new OffsetCommitResponse.OffsetCommitResponsePartition()
                                         .partitionIndex(requested.partitionIndex())
                                         .errorCode(error.code()));
-                if (error == ErrorCode.NONE) {
+                if (error == ErrorCode.NONE
+                        && !isLateCopy(request.groupId(), topic.name(), requested)) {
                     String metadata = requested.committedMetadata();
                     var committed =
                             new CommittedOffset(
@@ -147,6 +152,17 @@ final class OffsetCommit {
         return requested.committedOffset() < LOWEST_OFFSET
                 ? ErrorCode.INVALID_REQUEST
                 : ErrorCode.NONE;
+    }
+
+    /// A commit by a mirror's copier can be overtaken by another copier, a stop or a consumer.
+    private boolean isLateCopy(
+            String groupId, String topic, OffsetCommitRequestPartition requested) {
+        if (PrivateTag.FORWARD_ONLY.find(requested.unknownTaggedFields()) == null) {
+            return false;
+        }
+        CommittedOffset known =
+                offsets.get(groupId, new TopicPartition(topic, requested.partitionIndex()));
+        return known != null && known.offset() > requested.committedOffset();
     }
 
     private boolean isTooLong(@Nullable String metadata) {

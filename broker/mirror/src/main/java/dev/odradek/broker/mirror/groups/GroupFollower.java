@@ -36,6 +36,7 @@ public final class GroupFollower {
     private Map<String, Long> shifts = Map.of();
 
     private @Nullable GroupRound pending;
+    private List<String> leftOut = List.of();
     private long readMs;
     private long copiedMs = TopicMirror.NEVER;
 
@@ -57,15 +58,20 @@ public final class GroupFollower {
         return copiedMs;
     }
 
-    /// Tries to finish a round, and fails with what holds it back.
+    /// Tries to finish a round.
     ///
-    /// @return a line for each group that was not copied
+    /// @return a line for each group that the latest round left out, and what holds the next one
+    ///   back
     public CompletableFuture<List<String>> follow() {
         CompletableFuture<GroupRound> round =
                 pending != null && hasSameMirrors() && !isTruncated(pending)
                         ? completedFuture(pending)
                         : begin();
-        return round.thenCompose(this::finish);
+        return round.thenCompose(this::finish)
+                .exceptionally(failure -> {
+                    String reason = "Group offsets are waiting: " + MirrorException.reason(failure);
+                    return Stream.concat(Stream.of(reason), leftOut.stream()).toList();
+                });
     }
 
     private CompletableFuture<GroupRound> begin() {
@@ -132,6 +138,8 @@ public final class GroupFollower {
         if (pending == null) {
             pending = round;
             readMs = clock.wallMs();
+            // The copier has yet to fetch after this time.
+            return completedFuture(leftOut);
         }
         // A stop also advances the last stable offset, so the stage is checked after it.
         return round.requireStable(target)
@@ -145,7 +153,8 @@ public final class GroupFollower {
                 })
                 .thenApply(problems -> {
                     copiedMs = readMs;
-                    return Stream.concat(unreadable.stream(), problems.stream()).toList();
+                    leftOut = Stream.concat(unreadable.stream(), problems.stream()).toList();
+                    return leftOut;
                 });
     }
 

@@ -5,6 +5,7 @@ import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.OffsetCommitRequest;
@@ -120,14 +121,19 @@ public record GroupRound(
                                 partition.topic(),
                                 name -> new OffsetCommitRequestTopic().name(name))
                         .partitions()
-                        .add(
-                                new OffsetCommitRequestPartition()
-                                        .partitionIndex(partition.partition())
-                                        .committedOffset(wanted.offset())
-                                        .committedMetadata(wanted.metadata()));
+                        .add(forwardOnly(partition, wanted));
             }
         }
         return new OffsetCommitRequest().groupId(group).topics(List.copyOf(topics.values()));
+    }
+
+    private static OffsetCommitRequestPartition forwardOnly(
+            TopicPartition partition, Committed wanted) {
+        return new OffsetCommitRequestPartition()
+                .partitionIndex(partition.partition())
+                .committedOffset(wanted.offset())
+                .committedMetadata(wanted.metadata())
+                .unknownTaggedFields(List.of(PrivateTag.FORWARD_ONLY.field(new byte[0])));
     }
 
     /// The coordinator rejects a commit without a member ID if the group has members.

@@ -111,6 +111,7 @@ public final class TopicFollower implements AutoCloseable {
 
     /// Runs one round. Halts are stored first, because the source may be unreachable.
     public CompletableFuture<?> follow() {
+        lastRound.hasCreated = false;
         return MirroredTopics.configs(target, pattern)
                 .thenAccept(this::onTargetConfigs)
                 .thenCompose(_ -> MirroredTopics.store(target, new TreeMap<>(halts)))

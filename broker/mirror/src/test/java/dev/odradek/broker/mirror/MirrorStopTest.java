@@ -1,0 +1,139 @@
+package dev.odradek.broker.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.broker.mirror.topics.OpenTransaction;
+import dev.odradek.metadata.TopicMirror.Stage;
+import dev.odradek.wire.message.DescribeProducersRequest;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class MirrorStopTest extends TwoClusters {
+    @Test
+    void aPlannedStopCopiesTheRestWithoutACopier() {
+        run().close();
+        orders.end = 20;
+        orders.partitions = 2;
+        source.group("g").put("orders", consumed(15));
+        assertThat(stopAsPlanned().topics()).containsExactly("orders");
+        assertThat(target.topic("orders"))
+                .extracting("end", "partitions", "configs")
+                .containsExactly(20L, 2, Map.of());
+        assertThat(target.group("g")).containsEntry("orders", copied(15));
+    }
+
+    @Test
+    void aPlannedStopWaitsForConsumers() {
+        run();
+        source.group("g").put("orders", consumed(4));
+        source.groupsWithMembers.add("g");
+        assertFails("Group g has members on the source", Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopWaitsForProducers() {
+        run();
+        source.accepts = _ -> ++orders.end > 0;
+        assertFails("orders-0 has moved", Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopWaitsForTransactions() {
+        run();
+        orders.openFrom = 3;
+        assertFails("transaction", Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopRejectsATopicWithoutAMirror() {
+        run().close();
+        source.create("bills", 1);
+        assertFails("bills: It has no mirror", Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopRejectsAHaltedMirror() {
+        run().close();
+        source.create("orders", 10);
+        assertFails("has halted", Stage.HALTED);
+    }
+
+    @Test
+    void aPlannedStopRejectsAGroupThatWasRewoundOnTheSource() {
+        source.group("g").put("orders", consumed(8));
+        run();
+        source.group("g").put("orders", consumed(2));
+        assertFails("ahead on the target", Stage.COPYING);
+    }
+
+    @Test
+    void aWriteWhileClosingLeavesTheMirrorReadOnly() {
+        run();
+        source.accepts =
+                _ -> {
+                    orders.end = state("orders").stage() == Stage.CLOSING ? 11 : 10;
+                    return true;
+                };
+        assertFails("closed at offset 10", Stage.CLOSING);
+        assertFails("closed at offset 10", Stage.CLOSING);
+    }
+
+    @Test
+    void aWriteAfterClosingIsReported() {
+        run();
+        source.accepts =
+                _ -> {
+                    orders.end = target.topic("orders").mirror() == null ? 11 : 10;
+                    return true;
+                };
+        assertThatThrownBy(this::stopAsPlanned)
+                .hasMessageContainingAll("writable, but may be incomplete", "orders-0");
+    }
+
+    @Test
+    void anInterruptedStopCanBeRepeated() {
+        run();
+        target.accepts = request -> !(request instanceof DescribeProducersRequest);
+        assertFails("repeat the stop", Stage.CLOSING);
+        target.accepts = _ -> true;
+        assertThat(stopAsPlanned().topics()).containsExactly("orders");
+        assertThat(stopAsPlanned().topics()).isEmpty();
+    }
+
+    @Test
+    void anImmediateStopListsWhatItAborted() {
+        run();
+        source.accepts = _ -> false;
+        target.topic("orders").openFrom = 3;
+        assertThat(stopNow().aborted())
+                .extracting(OpenTransaction::firstOffset)
+                .containsExactly(3L);
+        assertThat(target.topic("orders").openFrom).isEqualTo(-1);
+    }
+
+    @Test
+    void anOfflinePartitionDelaysOnlyItsTopic() {
+        source.create("bills", 1);
+        run();
+        target.topic("bills").isOffline = true;
+        assertThatThrownBy(this::stopNow).hasMessageContaining("bills");
+        assertThat(target.topic("orders").mirror()).isNull();
+    }
+
+    @Test
+    void stopsAThousandPartitionsWithFewRequests() {
+        IntStream.range(0, 100).forEach(i -> source.create("t" + i, 0).partitions = 10);
+        run().close();
+        settle();
+        target.requests.clear();
+        assertThat(stopNow().topics()).hasSize(101);
+        assertThat(target.requests).hasSizeLessThan(15);
+    }
+
+    private void assertFails(String reason, Stage stage) {
+        assertThatThrownBy(this::stopAsPlanned).hasMessageContaining(reason);
+        assertThat(state("orders").stage()).isEqualTo(stage);
+    }
+}

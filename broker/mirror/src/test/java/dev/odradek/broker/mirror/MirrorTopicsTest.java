@@ -1,0 +1,189 @@
+package dev.odradek.broker.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.metadata.TopicMirror.Stage;
+import dev.odradek.wire.ApiKey;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class MirrorTopicsTest extends TwoClusters {
+    @Test
+    void followsTopicsAndPartitionsExceptInternalOnes() {
+        source.create("__consumer_offsets", 1);
+        source.create("__remote_log_metadata", 1);
+        run();
+        source.create("_schemas", 3);
+        orders.partitions = 4;
+        settle();
+        assertThat(target.topics).containsOnlyKeys("orders", "_schemas");
+        assertThat(target.topic("orders").partitions).isEqualTo(4);
+        assertThat(target.topic("_schemas").end).isEqualTo(3);
+        assertThat(state("orders").firstEpoch()).isEqualTo(7 + (1 << 20));
+    }
+
+    @Test
+    void keepsSourceDefaultsAndAdaptsWhatTheTargetWouldReject() {
+        source.defaults.putAll(
+                Map.of(
+                        "retention.ms",
+                        "-1",
+                        "cleanup.policy",
+                        "compact",
+                        "max.message.bytes",
+                        "9000000",
+                        "flush.ms",
+                        "5"));
+        orders.configs.putAll(
+                Map.of(
+                        "segment.bytes",
+                        "100",
+                        "message.format.version",
+                        "0.10.2",
+                        "min.insync.replicas",
+                        "3",
+                        "remote.storage.enable",
+                        "true"));
+        run();
+        stopNow();
+        assertThat(target.topic("orders").configs)
+                .isEqualTo(
+                        Map.of(
+                                "retention.ms",
+                                "-1",
+                                "cleanup.policy",
+                                "compact",
+                                "max.message.bytes",
+                                "9000000",
+                                "segment.bytes",
+                                "1048576"));
+    }
+
+    @Test
+    void followsConfigsAndKeepsLocalOnes() {
+        orders.configs.put("flush.ms", "5");
+        Mirror mirror = run();
+        target.topic("orders").configs.put("min.insync.replicas", "2");
+        orders.configs.clear();
+        orders.configs.putAll(Map.of("retention.ms", "77", "max.message.bytes", "88"));
+        settle();
+        assertThat(target.topic("orders").configs)
+                .containsEntry("retention.ms", "77")
+                .containsEntry("max.message.bytes", "0")
+                .containsKey("min.insync.replicas")
+                .doesNotContainKey("flush.ms");
+        assertThat(state("orders").maxMessageBytes()).isEqualTo(88);
+        assertThat(mirror.obstacles()).noneMatch(line -> line.startsWith("Topic"));
+    }
+
+    /// Kafka pull request 22248.
+    @Test
+    void haltsIfTheSourceTopicWasRecreated() {
+        run().close();
+        source.create("orders", 50).configs.put("retention.ms", "1");
+        run();
+        assertThat(state("orders").haltReason()).contains("recreated");
+        assertThat(target.topic("orders").end).isEqualTo(10);
+        assertThat(target.topic("orders").configs).doesNotContainKey("retention.ms");
+    }
+
+    @Test
+    void haltsIfATopicWithoutAnIdWasRecreatedWithFewerPartitions() {
+        orders.id = Uuid.ZERO;
+        orders.partitions = 2;
+        run();
+        source.create("orders", 10).id = Uuid.ZERO;
+        settle();
+        assertThat(state("orders").haltReason()).contains("fewer partitions");
+    }
+
+    @Test
+    void haltsIfTheSourceTopicWasDeleted() {
+        run();
+        source.topics.clear();
+        settle();
+        assertThat(state("orders").haltReason()).contains("deleted");
+    }
+
+    @Test
+    void haltsOnlyNamesakesIfTheSourceIsAnotherCluster() {
+        source.create("bills", 1);
+        run().close();
+        source.id = "other";
+        source.topics.remove("bills");
+        run();
+        assertThat(state("orders").haltReason()).contains("cluster other");
+        assertThat(state("bills").stage()).isEqualTo(Stage.COPYING);
+    }
+
+    @Test
+    void doesNotHaltForStaleMetadataOrAMissingPermission() {
+        var bills = source.create("bills", 1);
+        run();
+        orders.isUnknownToOneBroker = true;
+        bills.isForbidden = true;
+        settle();
+        assertThat(List.of(state("orders"), state("bills")))
+                .allMatch(each -> each.stage() == Stage.COPYING);
+    }
+
+    @Test
+    void storesAHaltOfTheDataPathAfterAFailure() {
+        run();
+        target.accepts = request -> !(request instanceof IncrementalAlterConfigsRequest);
+        orders.end = 5;
+        loop.runFor(60_000);
+        target.accepts = _ -> true;
+        source.accepts = _ -> false;
+        settle();
+        assertThat(state("orders").haltReason()).contains("shorter");
+    }
+
+    @Test
+    void copiesADeletedMirrorAgain() {
+        run();
+        source.create("orders", 50);
+        settle();
+        target.topics.clear();
+        settle();
+        assertThat(state("orders").stage()).isEqualTo(Stage.COPYING);
+        assertThat(target.topic("orders").end).isEqualTo(50);
+    }
+
+    @Test
+    void skipsANameClashUntilItIsResolved() {
+        var own = target.create("orders", 0);
+        assertThat(run().obstacles()).anyMatch(line -> line.contains("orders is skipped"));
+        assertThat(own.configs).isEmpty();
+        target.topics.clear();
+        settle();
+        assertThat(target.topic("orders").end).isEqualTo(10);
+    }
+
+    @Test
+    void neitherChangesNorRecreatesAStoppedTopic() {
+        run();
+        stopNow();
+        target.requests.clear();
+        orders.partitions = 2;
+        orders.configs.put("retention.ms", "1");
+        source.group("g").put("orders", consumed(4));
+        settle();
+        target.topics.clear();
+        settle();
+        assertThat(target.requests).containsOnly(ApiKey.METADATA, ApiKey.DESCRIBE_CONFIGS);
+    }
+
+    @Test
+    void storesTheCatchUpTimeOncePerMinute() {
+        run();
+        target.requests.clear();
+        loop.runFor(180_000);
+        assertThat(Collections.frequency(target.requests, ApiKey.INCREMENTAL_ALTER_CONFIGS))
+                .isEqualTo(3);
+    }
+}

@@ -1,0 +1,72 @@
+package dev.odradek.broker.mirror;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.mirror.cluster.ModelCluster;
+import dev.odradek.broker.mirror.cluster.VirtualLoop;
+import dev.odradek.broker.mirror.groups.Committed;
+import dev.odradek.metadata.TopicMirror;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+
+/// A source with the topic `orders`, which ends at offset 10, and an empty target.
+class TwoClusters {
+    static final Pattern ALL = Pattern.compile(".*");
+
+    final VirtualLoop loop = new VirtualLoop();
+    final ModelCluster source = new ModelCluster(loop, true);
+    final ModelCluster target = new ModelCluster(loop, false);
+    final ModelCluster.Topic orders = source.create("orders", 10);
+    private final RandomGenerator random = new SplittableRandom(1);
+
+    Mirror run() {
+        var mirror =
+                new Mirror(
+                        source.connect(),
+                        target.connect(),
+                        loop,
+                        random,
+                        new Mirror.Options(ALL, ALL, 0, 1_000));
+        mirror.start();
+        settle();
+        return mirror;
+    }
+
+    void settle() {
+        loop.runFor(10_000);
+    }
+
+    TopicMirror state(String topic) {
+        return requireNonNull(target.topic(topic).mirror());
+    }
+
+    MirrorStop.Result stopNow() {
+        return await(stop().now());
+    }
+
+    MirrorStop.Result stopAsPlanned() {
+        return await(stop().planned(source.connect(), ALL));
+    }
+
+    /// An offset as a consumer commits it.
+    static Committed consumed(long offset) {
+        return new Committed(offset, "note", 7);
+    }
+
+    static Committed copied(long offset) {
+        return new Committed(offset, "note", -1);
+    }
+
+    private MirrorStop stop() {
+        return new MirrorStop(target.connect(), loop, ALL, 8_000, _ -> {});
+    }
+
+    private <T> T await(CompletableFuture<T> result) {
+        loop.runFor(20_000);
+        assertThat(result).isDone();
+        return result.join();
+    }
+}

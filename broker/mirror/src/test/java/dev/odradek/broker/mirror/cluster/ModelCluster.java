@@ -1,0 +1,511 @@
+package dev.odradek.broker.mirror.cluster;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.net.PeerAddress;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.mirror.groups.Committed;
+import dev.odradek.broker.peer.PeerChannel;
+import dev.odradek.broker.peer.PeerChannel.RequestBuilder;
+import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.broker.peer.VersionCap;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.metadata.TopicMirror.Stage;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ApiKey;
+import dev.odradek.wire.CopyWrite;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.MessageWriter;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreatePartitionsRequest;
+import dev.odradek.wire.message.CreatePartitionsResponse;
+import dev.odradek.wire.message.CreateTopicsRequest;
+import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
+import dev.odradek.wire.message.CreateTopicsResponse;
+import dev.odradek.wire.message.CreateTopicsResponse.CreatableTopicResult;
+import dev.odradek.wire.message.DeleteRecordsRequest;
+import dev.odradek.wire.message.DescribeConfigsRequest;
+import dev.odradek.wire.message.DescribeConfigsRequest.DescribeConfigsResource;
+import dev.odradek.wire.message.DescribeConfigsResponse;
+import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
+import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResult;
+import dev.odradek.wire.message.DescribeGroupsRequest;
+import dev.odradek.wire.message.DescribeGroupsResponse;
+import dev.odradek.wire.message.DescribeGroupsResponse.DescribedGroup;
+import dev.odradek.wire.message.DescribeGroupsResponse.DescribedGroupMember;
+import dev.odradek.wire.message.DescribeProducersRequest;
+import dev.odradek.wire.message.DescribeProducersRequest.TopicRequest;
+import dev.odradek.wire.message.DescribeProducersResponse;
+import dev.odradek.wire.message.DescribeProducersResponse.PartitionResponse;
+import dev.odradek.wire.message.DescribeProducersResponse.ProducerState;
+import dev.odradek.wire.message.DescribeProducersResponse.TopicResponse;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.FindCoordinatorRequest;
+import dev.odradek.wire.message.FindCoordinatorResponse;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
+import dev.odradek.wire.message.IncrementalAlterConfigsResponse;
+import dev.odradek.wire.message.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import dev.odradek.wire.message.ListGroupsRequest;
+import dev.odradek.wire.message.ListGroupsResponse;
+import dev.odradek.wire.message.ListGroupsResponse.ListedGroup;
+import dev.odradek.wire.message.ListOffsetsRequest;
+import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
+import dev.odradek.wire.message.ListOffsetsResponse;
+import dev.odradek.wire.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
+import dev.odradek.wire.message.ListOffsetsResponse.ListOffsetsTopicResponse;
+import dev.odradek.wire.message.MetadataRequest;
+import dev.odradek.wire.message.MetadataResponse;
+import dev.odradek.wire.message.MetadataResponse.MetadataResponseBroker;
+import dev.odradek.wire.message.MetadataResponse.MetadataResponsePartition;
+import dev.odradek.wire.message.MetadataResponse.MetadataResponseTopic;
+import dev.odradek.wire.message.OffsetCommitRequest;
+import dev.odradek.wire.message.OffsetCommitResponse;
+import dev.odradek.wire.message.OffsetFetchRequest;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import dev.odradek.wire.message.OffsetFetchResponse;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponsePartition;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseTopic;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseTopics;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.ProduceRequest.TopicProduceData;
+import dev.odradek.wire.message.ProduceResponse;
+import dev.odradek.wire.message.ProduceResponse.PartitionProduceResponse;
+import dev.odradek.wire.message.ProduceResponse.TopicProduceResponse;
+import dev.odradek.wire.message.WriteTxnMarkersRequest;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A cluster whose partitions have offsets but no records, for tests of topics, groups and stops.
+/// The source has the request versions of Kafka 2.1, except for Metadata.
+public final class ModelCluster {
+    private static final Map<ApiKey, Integer> KAFKA_2_1 =
+            Map.of(
+                    ApiKey.OFFSET_FETCH,
+                    5,
+                    ApiKey.LIST_GROUPS,
+                    2,
+                    ApiKey.DESCRIBE_GROUPS,
+                    2,
+                    ApiKey.DESCRIBE_CONFIGS,
+                    2,
+                    ApiKey.LIST_OFFSETS,
+                    4);
+    private static final String HOST = "model";
+
+    /// A topic. Only partition 0 has offsets above 0.
+    public static final class Topic {
+        public final Map<String, String> configs = new TreeMap<>();
+        public Uuid id = Uuid.ZERO;
+        public int partitions = 1;
+        public long end;
+
+        /// The first offset of an open transaction, or -1.
+        public long openFrom = -1;
+
+        public boolean isOffline;
+        public boolean isForbidden;
+        public boolean isUnknownToOneBroker;
+
+        public @Nullable TopicMirror mirror() {
+            return TopicMirror.parse(configs.get(TopicMirror.CONFIG));
+        }
+    }
+
+    public final Map<String, Topic> topics = new TreeMap<>();
+    public final Map<String, String> defaults = new TreeMap<>();
+    public final Map<String, Map<String, Committed>> offsets = new TreeMap<>();
+    public final Set<String> groupsWithMembers = new HashSet<>();
+    public final List<ApiKey> requests = new ArrayList<>();
+    public String id;
+
+    /// Called before each request, which fails if the result is false.
+    public Predicate<Message> accepts = _ -> true;
+
+    private final VirtualLoop loop;
+    private final boolean isSource;
+    private long lastTopicId = 1;
+
+    public ModelCluster(VirtualLoop loop, boolean isSource) {
+        this.loop = loop;
+        this.isSource = isSource;
+        this.id = isSource ? "old" : "new";
+    }
+
+    public RemoteCluster connect() {
+        return new RemoteCluster(isSource, Channel::new, List.of(new PeerAddress(HOST, 1)), loop);
+    }
+
+    public Topic create(String name, long end) {
+        var topic = new Topic();
+        topic.id = new Uuid(0, ++lastTopicId);
+        topic.end = end;
+        topics.put(name, topic);
+        return topic;
+    }
+
+    public Topic topic(String name) {
+        return requireNonNull(topics.get(name), name);
+    }
+
+    public Map<String, Committed> group(String name) {
+        return offsets.computeIfAbsent(name, _ -> new TreeMap<>());
+    }
+
+    private Topic topic(String name, Uuid topicId) {
+        return topics.getOrDefault(
+                name,
+                topics.values().stream()
+                        .filter(each -> each.id.equals(topicId))
+                        .findAny()
+                        .orElseGet(Topic::new));
+    }
+
+    private Message handle(Message request, int broker) {
+        return switch (request) {
+            case MetadataRequest r -> metadata(r, broker);
+            case DescribeConfigsRequest r ->
+                    new DescribeConfigsResponse().results(map(r.resources(), this::configs));
+            case IncrementalAlterConfigsRequest r ->
+                    new IncrementalAlterConfigsResponse()
+                            .responses(map(r.resources(), this::alter));
+            case CreateTopicsRequest r ->
+                    new CreateTopicsResponse().topics(map(r.topics(), this::createTopic));
+            case CreatePartitionsRequest r -> {
+                r.topics().forEach(each -> topic(each.name()).partitions = each.count());
+                yield new CreatePartitionsResponse();
+            }
+            case ListOffsetsRequest r ->
+                    new ListOffsetsResponse()
+                            .topics(
+                                    map(
+                                            r.topics(),
+                                            each -> listOffsets(each, r.isolationLevel() == 1)));
+            case FetchRequest r -> new FetchResponse().responses(map(r.topics(), this::fetch));
+            case ProduceRequest r ->
+                    new ProduceResponse().responses(map(r.topicData(), this::produce));
+            case DeleteRecordsRequest r ->
+                    Apis.DELETE_RECORDS.errorReply(r, (short) 2, ErrorCode.NONE);
+            case DescribeProducersRequest r ->
+                    new DescribeProducersResponse().topics(map(r.topics(), this::producers));
+            case WriteTxnMarkersRequest r -> {
+                r.markers().forEach(each -> topic(each.topics().getFirst().name()).openFrom = -1);
+                yield Apis.WRITE_TXN_MARKERS.errorReply(r, (short) 1, ErrorCode.NONE);
+            }
+            case ListGroupsRequest _ ->
+                    new ListGroupsResponse()
+                            .groups(
+                                    broker == 1
+                                            ? map(
+                                                    offsets.keySet(),
+                                                    name -> new ListedGroup().groupId(name))
+                                            : List.of());
+            case DescribeGroupsRequest r ->
+                    new DescribeGroupsResponse().groups(map(r.groups(), this::members));
+            case FindCoordinatorRequest r ->
+                    new FindCoordinatorResponse()
+                            .coordinators(
+                                    map(
+                                            r.coordinatorKeys(),
+                                            key ->
+                                                    new FindCoordinatorResponse.Coordinator()
+                                                            .key(key)
+                                                            .host(HOST)
+                                                            .port(1)));
+            case OffsetFetchRequest r ->
+                    isSource
+                            ? fetchOneGroup(r.groupId())
+                            : new OffsetFetchResponse().groups(map(r.groups(), this::fetchGroup));
+            case OffsetCommitRequest r -> commit(r);
+            default -> throw new AssertionError(request);
+        };
+    }
+
+    private MetadataResponse metadata(MetadataRequest request, int broker) {
+        assertThat(request.allowAutoTopicCreation()).isFalse();
+        var response =
+                new MetadataResponse()
+                        .clusterId(id)
+                        .brokers(
+                                map(
+                                        List.of(1, 2),
+                                        node ->
+                                                new MetadataResponseBroker()
+                                                        .nodeId(node)
+                                                        .host(HOST)
+                                                        .port(node)));
+        Collection<String> names =
+                request.topics() == null
+                        ? topics.keySet()
+                        : map(request.topics(), each -> requireNonNull(each.name()));
+        for (String name : names) {
+            Topic topic = topics.get(name);
+            var entry = new MetadataResponseTopic().name(name);
+            response.topics().add(entry);
+            if (topic == null || (topic.isUnknownToOneBroker && broker == 2)) {
+                entry.errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+            } else if (topic.isForbidden) {
+                entry.errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
+            } else {
+                for (int i = 0; i < topic.partitions; i++) {
+                    entry.topicId(topic.id)
+                            .partitions()
+                            .add(
+                                    new MetadataResponsePartition()
+                                            .partitionIndex(i)
+                                            .leaderId(topic.isOffline ? -1 : 1)
+                                            .leaderEpoch(7));
+                }
+            }
+        }
+        return response;
+    }
+
+    private DescribeConfigsResult configs(DescribeConfigsResource resource) {
+        var result = new DescribeConfigsResult().resourceName(resource.resourceName());
+        Topic topic = topics.get(resource.resourceName());
+        if (topic == null) {
+            return result.errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+        }
+        var all = new TreeMap<>(defaults);
+        all.putAll(topic.configs);
+        return result.configs(
+                map(
+                        all.keySet(),
+                        name ->
+                                new DescribeConfigsResourceResult()
+                                        .name(name)
+                                        .value(all.get(name))
+                                        .configSource(
+                                                (byte) (topic.configs.containsKey(name) ? 1 : 5))));
+    }
+
+    private AlterConfigsResourceResponse alter(AlterConfigsResource resource) {
+        var response = new AlterConfigsResourceResponse().resourceName(resource.resourceName());
+        Topic topic = topic(resource.resourceName());
+        for (var config : resource.configs()) {
+            TopicMirror next = TopicMirror.parse(config.value());
+            if (next != null && (topic.mirror() == null || !topic.mirror().mayBecome(next))) {
+                return response.errorCode(ErrorCode.INVALID_CONFIG.code());
+            }
+        }
+        resource.configs()
+                .forEach(config -> topic.configs.compute(config.name(), (_, _) -> config.value()));
+        return response;
+    }
+
+    private CreatableTopicResult createTopic(CreatableTopic wanted) {
+        var result = new CreatableTopicResult().name(wanted.name());
+        if (topics.containsKey(wanted.name())) {
+            return result.errorCode(ErrorCode.TOPIC_ALREADY_EXISTS.code());
+        }
+        Topic topic = create(wanted.name(), 0);
+        topic.partitions = wanted.numPartitions();
+        wanted.configs()
+                .forEach(
+                        config -> topic.configs.put(config.name(), requireNonNull(config.value())));
+        return result;
+    }
+
+    private ListOffsetsTopicResponse listOffsets(ListOffsetsTopic asked, boolean isStable) {
+        Topic topic = topics.getOrDefault(asked.name(), new Topic());
+        long offset = isStable && topic.openFrom >= 0 ? topic.openFrom : topic.end;
+        return new ListOffsetsTopicResponse()
+                .name(asked.name())
+                .partitions(
+                        map(
+                                asked.partitions(),
+                                each ->
+                                        new ListOffsetsPartitionResponse()
+                                                .partitionIndex(each.partitionIndex())
+                                                .offset(each.partitionIndex() == 0 ? offset : 0)));
+    }
+
+    private FetchResponse.FetchableTopicResponse fetch(FetchRequest.FetchTopic asked) {
+        var response =
+                new FetchResponse.FetchableTopicResponse()
+                        .topic(asked.topic())
+                        .topicId(asked.topicId());
+        for (var each : asked.partitions()) {
+            long end = each.partition() == 0 ? topic(asked.topic(), asked.topicId()).end : 0;
+            ErrorCode error =
+                    each.fetchOffset() == end ? ErrorCode.NONE : ErrorCode.OFFSET_OUT_OF_RANGE;
+            response.partitions()
+                    .add(
+                            new FetchResponse.PartitionData()
+                                    .partitionIndex(each.partition())
+                                    .errorCode(error.code())
+                                    .logStartOffset(end)
+                                    .highWatermark(end));
+        }
+        return response;
+    }
+
+    private TopicProduceResponse produce(TopicProduceData data) {
+        Topic topic = topic(data.name(), data.topicId());
+        ErrorCode error =
+                switch (topic.mirror() == null ? Stage.HALTED : topic.mirror().stage()) {
+                    case COPYING -> ErrorCode.NONE;
+                    case HALTED -> CopyWrite.NOT_COPYING;
+                    case CLOSING -> CopyWrite.CLOSED;
+                };
+        var response = new TopicProduceResponse().name(data.name()).topicId(data.topicId());
+        for (var each : data.partitionData()) {
+            if (error == ErrorCode.NONE
+                    && each.records() instanceof BufferedRecords(var batch)
+                    && batch.isReadable()) {
+                topic.end = batch.getLong(batch.readerIndex()) + 1;
+            }
+            var position = new CopyWrite(7, each.index() == 0 ? topic.end : 0);
+            response.partitionResponses()
+                    .add(
+                            new PartitionProduceResponse()
+                                    .index(each.index())
+                                    .errorCode(error.code())
+                                    .unknownTaggedFields(position.fields()));
+        }
+        return response;
+    }
+
+    private TopicResponse producers(TopicRequest asked) {
+        var producer =
+                new ProducerState()
+                        .producerId(TopicMirror.PRODUCER_ID_MIN)
+                        .currentTxnStartOffset(topic(asked.name()).openFrom);
+        return new TopicResponse()
+                .name(asked.name())
+                .partitions(
+                        map(
+                                asked.partitionIndexes(),
+                                index ->
+                                        new PartitionResponse()
+                                                .partitionIndex(index)
+                                                .activeProducers(List.of(producer))));
+    }
+
+    private DescribedGroup members(String group) {
+        return new DescribedGroup()
+                .groupId(group)
+                .members(
+                        groupsWithMembers.contains(group)
+                                ? List.of(new DescribedGroupMember())
+                                : List.of());
+    }
+
+    private OffsetFetchResponse fetchOneGroup(String name) {
+        var response = new OffsetFetchResponse();
+        group(name)
+                .forEach((topic, at) -> {
+                    var partition =
+                            new OffsetFetchResponsePartition()
+                                    .committedOffset(at.offset())
+                                    .metadata(at.metadata())
+                                    .committedLeaderEpoch(at.leaderEpoch());
+                    response.topics()
+                            .add(
+                                    new OffsetFetchResponseTopic()
+                                            .name(topic)
+                                            .partitions(List.of(partition)));
+                });
+        return response;
+    }
+
+    private OffsetFetchResponseGroup fetchGroup(OffsetFetchRequestGroup asked) {
+        var response = new OffsetFetchResponseGroup().groupId(asked.groupId());
+        group(asked.groupId())
+                .forEach((topic, at) -> {
+                    var partition =
+                            new OffsetFetchResponsePartitions()
+                                    .committedOffset(at.offset())
+                                    .metadata(at.metadata())
+                                    .committedLeaderEpoch(at.leaderEpoch());
+                    response.topics()
+                            .add(
+                                    new OffsetFetchResponseTopics()
+                                            .name(topic)
+                                            .partitions(List.of(partition)));
+                });
+        return response;
+    }
+
+    private OffsetCommitResponse commit(OffsetCommitRequest request) {
+        if (groupsWithMembers.contains(request.groupId())) {
+            return Apis.OFFSET_COMMIT.errorReply(request, (short) 9, ErrorCode.UNKNOWN_MEMBER_ID);
+        }
+        for (var topic : request.topics()) {
+            var at = topic.partitions().getFirst();
+            assertThat(PrivateTag.FORWARD_ONLY.find(at.unknownTaggedFields())).isNotNull();
+            group(request.groupId())
+                    .put(
+                            topic.name(),
+                            new Committed(
+                                    at.committedOffset(),
+                                    requireNonNull(at.committedMetadata()),
+                                    at.committedLeaderEpoch()));
+        }
+        return new OffsetCommitResponse();
+    }
+
+    private static <T, R> List<R> map(Collection<T> items, Function<T, R> mapper) {
+        return items.stream().map(mapper).toList();
+    }
+
+    private final class Channel implements PeerChannel {
+        private final PeerAddress address;
+        private final VersionCap cap;
+
+        Channel(PeerAddress address, VersionCap cap) {
+            this.address = address;
+            this.cap = cap;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // handle returns the response type of the request
+        public <Q extends Message, R extends Message> void send(
+                Api<Q, R> api,
+                RequestBuilder<Q> builder,
+                int timeoutMs,
+                Consumer<PeerOutcome<R>> onDone) {
+            Integer old = isSource ? KAFKA_2_1.get(api.key()) : null;
+            short version = old == null ? cap.highest(api) : old.shortValue();
+            Q request = builder.build(version);
+            // This throws if the version lacks a field that is in use.
+            request.write(new MessageWriter(Unpooled.buffer()), version);
+            requests.add(api.key());
+            loop.schedule(
+                    api.key() == ApiKey.FETCH ? 300 : 1,
+                    () ->
+                            onDone.accept(
+                                    accepts.test(request)
+                                            ? new PeerOutcome.Responded<>(
+                                                    (R) handle(request, address.port()), version)
+                                            : new PeerOutcome.Failed<>(false, "disconnected")));
+        }
+
+        @Override
+        public TaskQueue loop() {
+            return loop;
+        }
+
+        @Override
+        public void close() {}
+    }
+}
