@@ -60,5 +60,8 @@ if [ "$main_class" = kafka.Kafka ]; then
   odradek_uses_default_heap || heap=
   # shellcheck disable=SC2086 # several options
   if ! odradek_user_sets collector && ! odradek_user_sets g1; then odradek_select_collector $heap; fi
+elif [ "$main_class" = dev.odradek.broker.mirror.cli.MirrorTool ]; then
+  # The copier keeps little on the heap, which grows only on demand.
+  heap="-Xms24m -Xmn8m -Xmx512m"
 fi
 performance="$collector -XX:+ExitOnOutOfMemoryError -Djava.awt.headless=true"

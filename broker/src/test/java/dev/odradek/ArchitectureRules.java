@@ -160,7 +160,8 @@ record ArchitectureRules(String root) {
                     Set.of(java.security.SecureRandom.class),
                     "broker.check.NodeCheck",
                     Set.of(java.security.SecureRandom.class),
-                    "broker.restore.RestoreTool",
+                    "broker.mirror.cli.MirrorTool", Set.of(java.security.SecureRandom.class),
+"broker.restore.RestoreTool",
                     Set.of(java.security.SecureRandom.class),
                     "broker.storage.StorageTool",
                     Set.of(java.security.SecureRandom.class),
@@ -394,7 +395,8 @@ record ArchitectureRules(String root) {
                         .and(not(resideIn(List.of("base"))))
                         .and(not(exactly("broker.Main")))
                         .and(not(exactly("broker.check.NodeCheck")))
-                        .and(not(exactly("broker.restore.OrphansTool")))
+                        .and(not(exactly("broker.mirror.cli.MirrorTool")))
+.and(not(exactly("broker.restore.OrphansTool")))
                         .and(not(exactly("broker.restore.RestoreTool")))
                         .and(not(exactly("broker.storage.StorageTool")))
                         .and(not(exactly("broker.verify.VerifyTool")))

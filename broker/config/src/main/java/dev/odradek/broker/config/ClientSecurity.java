@@ -60,19 +60,7 @@ public record ClientSecurity(BrokerConfig config, String mechanism) {
     /// @throws InvalidSettingException if a value is invalid
     public static ClientSecurity of(
             BrokerConfig node, String listener, Map<String, String> client) {
-        var properties = new TreeMap<String, String>();
-        // Every configuration needs a role and a quorum. These are never used.
-        properties.put(NodeSettings.PROCESS_ROLES.name(), "broker");
-        properties.put(NodeSettings.NODE_ID.name(), "0");
-        properties.put(QuorumSettings.CONTROLLER_LISTENER_NAMES.name(), "CONTROLLER");
-        properties.put(
-                QuorumSettings.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS.name(), "unused.invalid:9093");
-        properties.put(
-                NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP.name(),
-                "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,"
-                        + LISTENER
-                        + ":"
-                        + protocol(node, listener, client));
+        Map<String, String> properties = defineListener(protocol(node, listener, client));
         String providers = node.get(SecuritySettings.SECURITY_PROVIDERS);
         if (providers != null) {
             properties.put(SecuritySettings.SECURITY_PROVIDERS.name(), providers);
@@ -102,6 +90,35 @@ public record ClientSecurity(BrokerConfig config, String mechanism) {
         }
         return new ClientSecurity(BrokerConfig.ofTool(properties), mechanism);
     }
+
+    /// Reads the settings of a client that runs outside a node.
+    ///
+    /// @throws InvalidSettingException if a value is invalid
+    public static ClientSecurity of(Map<String, String> client) {
+        return of(plaintextNode(), LISTENER, client);
+    }
+
+    /// Returns the default settings, for a process that is not a node.
+    public static BrokerConfig plaintextNode() {
+        return BrokerConfig.ofTool(defineListener(SecurityProtocol.PLAINTEXT));
+    }
+
+    private static Map<String, String> defineListener(SecurityProtocol protocol) {
+        var properties = new TreeMap<String, String>();
+        // Every configuration needs a role and a quorum. These are never used.
+        properties.put(NodeSettings.PROCESS_ROLES.name(), "broker");
+        properties.put(NodeSettings.NODE_ID.name(), "0");
+        properties.put(QuorumSettings.CONTROLLER_LISTENER_NAMES.name(), "CONTROLLER");
+        properties.put(
+                QuorumSettings.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS.name(), "unused.invalid:9093");
+        properties.put(
+                NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP.name(),
+                "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,"
+                        + LISTENER
+                        + ":"
+                        + protocol);
+return properties;
+}
 
     private static boolean has(Map<String, String> settings, String prefix) {
         return settings.keySet().stream().anyMatch(name -> name.startsWith(prefix));

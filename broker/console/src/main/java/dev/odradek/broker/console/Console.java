@@ -29,7 +29,7 @@ final class Console implements HttpPages {
     /// The paths from which a browser is redirected to the console's page.
     private static final Set<String> ENTRY_PATHS = Set.of("/", "/console", ConsolePages.FILES);
 
-    private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+    
     private static final Set<Part> DEFAULT_PARTS =
             EnumSet.of(Part.STRIMZI, Part.KAFKA_EXPORTER, Part.CLIENTS);
 
@@ -146,7 +146,7 @@ final class Console implements HttpPages {
                             + " kafka_exporter and clients; strimzi and confluent cannot be"
                             + " combined");
         } else {
-            reply.stream(CONTENT_TYPE, out -> text.write(parts, out));
+            reply.stream(MetricsText.CONTENT_TYPE, out -> text.write(parts, out));
         }
     }
 

@@ -57,7 +57,7 @@ public final class ClientConnections implements PeerClients, AutoCloseable {
         }
     }
 
-    private PeerChannels open(ClientSecurity security) {
+    synchronized PeerChannels open(ClientSecurity security) {
         NodeTls tls = NodeTls.ofClient(security, setup);
         closeActions.add(tls::close);
         NodeSasl sasl = NodeSasl.ofClient(setup, security);

@@ -42,7 +42,7 @@ public record HttpBinding(
                     @Override
                     public void run() {
                         try {
-                            onBound.accept(host.serveHttp(address(), tls, pages.get()));
+                            onBound.accept(host.serveHttp(address(name, port), tls, pages.get()));
                         } catch (IOException e) {
                             if (!hasFailed) {
                                 warn(e);
@@ -54,7 +54,8 @@ public record HttpBinding(
                 });
     }
 
-    private InetSocketAddress address() throws IOException {
+    /// Resolves a host name, which may block. An empty name means all interfaces.
+public static InetSocketAddress address(String name, int port) throws IOException {
         return name.isEmpty()
                 ? new InetSocketAddress(port)
                 : new InetSocketAddress(InetAddress.getByName(name), port);

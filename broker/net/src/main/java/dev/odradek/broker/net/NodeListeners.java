@@ -45,8 +45,12 @@ public final class NodeListeners {
     }
 
     static NetworkConfig network(BrokerConfig config, ThreadCounts threads) {
+        return network(config, loops(threads, threads));
+    }
+
+    static NetworkConfig network(BrokerConfig config, LoopCounts loops) {
         return new NetworkConfig(
-                loops(threads, threads),
+                loops,
                 SendBuffers.of(config),
                 config.get(NetworkSettings.SOCKET_RECEIVE_BUFFER_BYTES),
                 config.get(NetworkSettings.SOCKET_LISTEN_BACKLOG_SIZE),
