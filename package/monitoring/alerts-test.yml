@@ -819,3 +819,42 @@ tests:
           - {labels: '{alertname="OdradekNodeDisconnected"}', value: 1}
           - {labels: '{alertname="OdradekNoActiveController"}', value: 1}
           - {labels: '{alertname="OdradekPartitionsUnderReplicated"}', value: 1}
+
+  - name: mirrors
+    interval: 1m
+    input_series:
+      - series: odradek_node_info{job="kafka", instance="a1", cluster_id="a", node_id="1"}
+        values: 1x30
+      - series: odradek_server_mirror_halted{job="kafka", instance="a1", topic="orders"}
+        values: 0x19 1x10
+      - series: odradek_server_mirror_copieridlems{job="kafka", instance="a1", topic="orders"}
+        values: 0+60000x30
+      - series: odradek_server_mirror_sincecaughtupms{job="kafka", instance="a1", topic="orders"}
+        values: 0+60000x30
+    alert_rule_test:
+      - {eval_time: 19m, alertname: OdradekMirrorHalted, exp_alerts: []}
+      - eval_time: 20m
+        alertname: OdradekMirrorHalted
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster_id: a, topic: orders}
+            exp_annotations:
+              summary: The mirror orders has halted, and copies no more records.
+              runbook_url: docs/operating/runbook-alerts.md#a-mirror-has-halted
+      - {eval_time: 10m, alertname: OdradekMirrorCopierMissing, exp_alerts: []}
+      - eval_time: 11m
+        alertname: OdradekMirrorCopierMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, topic: orders}
+            exp_annotations:
+              summary: No copier has made progress on the mirror orders for ten minutes.
+              runbook_url: docs/operating/runbook-alerts.md#a-mirror-has-no-copier
+      - {eval_time: 20m, alertname: OdradekMirrorCopierMissing, exp_alerts: []}
+      - {eval_time: 15m, alertname: OdradekMirrorLagging, exp_alerts: []}
+      - eval_time: 16m
+        alertname: OdradekMirrorLagging
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, topic: orders}
+            exp_annotations:
+              summary: The mirror orders has not caught up with its source for 15 minutes.
+              runbook_url: docs/operating/runbook-alerts.md#a-mirror-is-behind
+      - {eval_time: 20m, alertname: OdradekMirrorLagging, exp_alerts: []}

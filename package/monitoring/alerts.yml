@@ -421,3 +421,50 @@ groups:
         annotations:
           summary: Listener {{ $labels.listener }} rejects {{ $value | humanize }} authentications per second.
           runbook_url: docs/operating/sasl.md#find-failed-authentications
+
+  - name: odradek-mirrors
+    rules:
+      - alert: OdradekMirrorHalted
+        expr: |
+          max by (cluster_id, topic) (
+            odradek_server_mirror_halted
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: The mirror {{ $labels.topic }} has halted, and copies no more records.
+          runbook_url: docs/operating/runbook-alerts.md#a-mirror-has-halted
+
+      # A copier records its catch-up in the topic even while the source is idle, so copiers need not be scraped.
+      - alert: OdradekMirrorCopierMissing
+        expr: |
+          min by (cluster_id, topic) (
+            odradek_server_mirror_copieridlems
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) / 1000 > 10 * 60
+          unless max by (cluster_id, topic) (
+            odradek_server_mirror_halted
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: No copier has made progress on the mirror {{ $labels.topic }} for ten minutes.
+          runbook_url: docs/operating/runbook-alerts.md#a-mirror-has-no-copier
+
+      - alert: OdradekMirrorLagging
+        expr: |
+          min by (cluster_id, topic) (
+            odradek_server_mirror_sincecaughtupms
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) / 1000 > 15 * 60
+          unless max by (cluster_id, topic) (
+            odradek_server_mirror_halted
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The mirror {{ $labels.topic }} has not caught up with its source for 15 minutes.
+          runbook_url: docs/operating/runbook-alerts.md#a-mirror-is-behind

@@ -43,6 +43,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /// A cluster with the means to cause the fault of each alert. Nodes 1 to 3 are brokers and
 /// controllers. Node 4 is a broker that has the faulty disks and hosts only the topic `disks`, so
@@ -55,6 +56,7 @@ final class AlertsCluster implements AutoCloseable {
     private static final String ARCHIVE = "archive";
     private static final String DISKS = "disks";
     private static final String DAMAGED = "damaged";
+    private static final String MIRRORED = "mirrored";
     private static final int DISK_COUNT = 3;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final TopicPartition FRAGILE = new TopicPartition("fragile", 0);
@@ -423,5 +425,27 @@ final class AlertsCluster implements AutoCloseable {
         clusterAdmin.close();
         cluster.close();
         smallDisk.close();
+    }
+
+    /// Creates a mirror without a copier, which last caught up in 1970.
+    void createMirror() {
+        clusterAdmin.create(MIRRORED, 1, List.of(List.of(4)), mirrorConfigs("copying"));
+    }
+
+    void haltMirror() {
+        clusterAdmin.set(
+                new ConfigResource(ConfigResource.Type.TOPIC, MIRRORED), mirrorConfigs("halted"));
+    }
+
+    void deleteMirror() {
+        topics.delete(MIRRORED);
+    }
+
+    private static Map<String, String> mirrorConfigs(String stage) {
+        return Map.of(
+                "max.message.bytes",
+                "0",
+                "odradek.mirror",
+                stage + ":source:AAAAAAAAAAAAAAAAAAAAAA:-1:7:100:0:");
     }
 }

@@ -49,6 +49,7 @@ class AlertsIT {
             scenario.loweredMinIsr();
             scenario.damagedSegment();
             scenario.stuckConsumer();
+            scenario.abandonedMirror();
             scenario.simultaneousFaults();
             scenario.lostQuorum();
             scenario.lostTieredLog();
@@ -149,6 +150,15 @@ class AlertsIT {
             awaitFiring("OdradekLogDamaged", "node_id='4'");
             awaitFiring("OdradekTransactionHanging", "node_id='4'");
             cluster.deleteDamagedTopic();
+        }
+
+        void abandonedMirror() {
+            cluster.createMirror();
+            awaitFiring("OdradekMirrorLagging", "topic='mirrored'");
+            awaitFiring("OdradekMirrorCopierMissing", "topic='mirrored'");
+            cluster.haltMirror();
+            awaitFiring("OdradekMirrorHalted", "topic='mirrored'");
+            cluster.deleteMirror();
         }
 
         void stuckConsumer() {

@@ -114,6 +114,12 @@ public final class Partition {
         return writer.mirror();
     }
 
+    /// The time since a copier last appended here or changed the [#mirror], or since the partition
+    /// was opened.
+    public long copierIdleMs() {
+        return writer.copierIdleMs();
+    }
+
     /// Applies the state of the topic's mirror to all writes that have not started yet.
     ///
     /// @param leaderEpoch the partition's leader epoch in the same metadata image

@@ -23,6 +23,7 @@ import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,9 @@ final class PartitionWriter {
     // The partition's leader epoch in the image that `mirror` is from.
     @GuardedBy("state.lock")
     private int mirrorEpoch;
+
+    // The monotonic time at which a copier last appended or changed `mirror`.
+    private volatile long copierActiveMs;
 
     PartitionWriter(PartitionState state, TopicMeters meters) {
         this.state = state;
@@ -187,6 +191,7 @@ final class PartitionWriter {
         if (rejected != null) {
             return CopyResult.failed(rejected);
         }
+        copierActiveMs = state.context.clock().monotonicMs();
         meters.recordAppend(batches.recordCount(), sizeBytes, state.context.clock().nanoTime());
         return new CopyResult(ErrorCode.NONE, null, new CopyWrite(from.leaderEpoch(), endOffset));
     }
@@ -334,9 +339,16 @@ final class PartitionWriter {
         return mirror;
     }
 
+    long copierIdleMs() {
+        return state.context.clock().monotonicMs() - copierActiveMs;
+    }
+
     void applyMirror(@Nullable TopicMirror next, int leaderEpoch) {
         state.lock.lock();
         try {
+            if (!Objects.equals(mirror, next)) {
+                copierActiveMs = state.context.clock().monotonicMs();
+            }
             mirror = next;
             mirrorEpoch = leaderEpoch;
         } finally {

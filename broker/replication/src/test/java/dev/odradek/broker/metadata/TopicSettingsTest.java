@@ -74,6 +74,8 @@ class TopicSettingsTest {
                     // GroupCommitTest, WriteBackTest
                     "flush.messages",
                     "flush.ms",
+                    // MirrorConfigsTest, CopyWriteTest
+                    "odradek.mirror",
                     // RestoredTopicsTest, RestoreHoldsTest
                     "odradek.restore",
                     // DeadLetterRouteTest

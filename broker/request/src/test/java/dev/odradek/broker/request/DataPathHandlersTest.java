@@ -17,6 +17,7 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.ReplicaContext;
@@ -28,8 +29,10 @@ import dev.odradek.broker.request.log.ListOffsetsHandler;
 import dev.odradek.broker.request.produce.ProduceHandler;
 import dev.odradek.broker.request.produce.TransactionVerifier;
 import dev.odradek.log.LogConfig;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
@@ -554,5 +557,37 @@ class DataPathHandlersTest {
 
         assertThat(produced(ALL, TOPIC, 3, batch(5, 0, "a"))).isEqualTo(ErrorCode.NONE);
         assertThat(produced(ALL, TOPIC, 3, batch(5, 1, "b"))).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void respondsToCopyWriteAndProbeOnlyWhenCommitted() {
+        var mirror = TopicMirror.copying("old", Uuid.ZERO, -1, 7, 4);
+        followed.applyMirror(mirror, 4);
+        followed.apply(registration(BROKER, 4, List.of(BROKER, 2), List.of(BROKER, 2)));
+        followed.onFollowerFetch(new FollowerFetch(2, -1, 4, 0, 0, 0));
+        ProduceRequest copy = request(CopyWrite.ACKS, TOPIC, 1, batch("a")).timeoutMs(0);
+        copy.topicData()
+                .getFirst()
+                .partitionData()
+                .getFirst()
+                .unknownTaggedFields(new CopyWrite(4, 0).fields());
+        ProduceRequest probe = request(CopyWrite.ACKS, TOPIC, 1, null).timeoutMs(0);
+
+        assertThat(only(call(produce, 9, copy)).errorCode())
+                .isEqualTo(ErrorCode.REQUEST_TIMED_OUT.code());
+        followed.applyMirror(mirror.closing(), 4);
+        assertThat(only(call(produce, 9, probe)).errorCode())
+                .isEqualTo(ErrorCode.REQUEST_TIMED_OUT.code());
+
+        followed.onFollowerFetch(new FollowerFetch(2, -1, 4, 1, 0, 1));
+        var closed = only(call(produce, 9, probe));
+        assertThat(closed.errorCode()).isEqualTo(CopyWrite.CLOSED.code());
+        assertThat(CopyWrite.find(closed.unknownTaggedFields())).isEqualTo(new CopyWrite(4, 1));
+    }
+
+    @Test
+    void rejectsAcksOfCopyWriteFromProducer() {
+        assertThat(produced(CopyWrite.ACKS, TOPIC, 0, batch("a")))
+                .isEqualTo(ErrorCode.INVALID_REQUIRED_ACKS);
     }
 }

@@ -39,6 +39,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicsImage;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
@@ -285,6 +286,7 @@ public final class TopicsApi {
                 .with("cleanupPolicy", cleanupPolicy(node.image(), name))
                 .with("usage", usage.of(topic).toJson())
                 .with("gaps", usage.gaps())
+                .with("mirror", mirror(user, name))
                 .with(
                         "may",
                         new JsonObject()
@@ -299,6 +301,22 @@ public final class TopicsApi {
                                 .with(
                                         "alterConfigs",
                                         permissions.allows(user, ALTER_CONFIGS, TOPIC, name)));
+    }
+
+    /// Returns null unless the topic is a mirror, and the user may see its configs.
+    private @Nullable JsonObject mirror(ConsoleUser user, String topic) {
+        TopicMirror mirror = TopicMirror.of(node.image(), topic);
+        return mirror == null || !permissions.allows(user, DESCRIBE_CONFIGS, TOPIC, topic)
+                ? null
+                : new JsonObject()
+                        .with("stage", mirror.stage().toString())
+                        .with("source", mirror.sourceClusterId())
+                        .with(
+                                "caughtUp",
+                                mirror.caughtUpMs() == TopicMirror.NEVER
+                                        ? null
+                                        : mirror.caughtUpMs())
+                        .with("haltReason", mirror.haltReason());
     }
 
     private JsonObject partitions(

@@ -1,5 +1,6 @@
 package dev.odradek.broker.partition.metrics;
 
+import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.partition.BrokerMeters;
@@ -7,11 +8,17 @@ import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.TopicMirror;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /// Registers the replica metrics, per partition and for the broker as a whole.
 public final class PartitionGauges {
@@ -46,6 +53,7 @@ public final class PartitionGauges {
             LongSupplier transactionMsMax) {
         var gauges = new PartitionGauges(metrics, partitions);
         gauges.addPartitionGauges();
+        gauges.addMirrorGauges(clock);
         gauges.addCounts(offlineReplicas, clock, transactionMsMax);
         metrics.add(REPLICAS + "IsrExpandsPerSec", meters.isrExpands());
         metrics.add(REPLICAS + "IsrShrinksPerSec", meters.isrShrinks());
@@ -80,6 +88,45 @@ public final class PartitionGauges {
         metrics.addAll(PARTITION.formatted(name), sources.source(value));
     }
 
+    private void addMirrorGauges(Clock clock) {
+        addMirrorGauge(
+                "Halted",
+                each ->
+                        each.mirror() instanceof TopicMirror mirror
+                                        && mirror.stage() == TopicMirror.Stage.HALTED
+                                ? 1
+                                : 0);
+        addMirrorGauge("CopierIdleMs", Partition::copierIdleMs);
+        addMirrorGauge(
+                "SinceCaughtUpMs",
+                each ->
+                        each.mirror() instanceof TopicMirror mirror
+                                        && mirror.caughtUpMs() != TopicMirror.NEVER
+                                ? Math.max(0, clock.wallMs() - mirror.caughtUpMs())
+                                : -1);
+    }
+
+    /// Registers a gauge for each mirror, with the lowest value of its replicas on this broker.
+    private void addMirrorGauge(String name, ToLongFunction<Partition> value) {
+        metrics.addAll(
+                "odradek.server:type=Mirror,name=" + name + ",topic=*",
+                visitor -> {
+                    Map<String, List<Partition>> mirrors = new TreeMap<>();
+                    for (Partition each : partitions.all()) {
+                        if (each.mirror() != null) {
+                            mirrors.computeIfAbsent(
+                                            each.topicPartition().topic(), _ -> new ArrayList<>())
+                                    .add(each);
+                        }
+                    }
+                    mirrors.forEach((topic, replicas) ->
+                            visitor.metric(
+                                    new Metric.Gauge(() ->
+                                            replicas.stream().mapToLong(value).min().orElseThrow()),
+                                    topic));
+                });
+    }
+
     private void addCounts(
             IntSupplier offlineReplicas, Clock clock, LongSupplier transactionMsMax) {
         metrics.gauge(
@@ -98,7 +145,9 @@ public final class PartitionGauges {
                 "PartitionsWithLateTransactionsCount",
                 partition -> {
                     long lastMs = partition.log().oldestTransactionMs();
+                    // Copied transactions have the timestamps and the coordinators of the source.
                     return lastMs > 0
+                            && partition.mirror() == null
                             && clock.wallMs() - lastMs
                                     > transactionMsMax.getAsLong() + LATE_AFTER_MS;
                 });

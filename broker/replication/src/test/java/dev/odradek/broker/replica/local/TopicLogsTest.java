@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.file.QuickStart;
+import dev.odradek.log.LogConfig;
 import dev.odradek.log.TieringConfig;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -102,5 +105,31 @@ class TopicLogsTest {
                                 resolvedLocal,
                                 resolvedLag,
                                 resolvedLag));
+    }
+
+    private static LogConfig mirrored(int sizeLimit) {
+        BrokerConfig broker = broker(true);
+        var topic = new HashMap<>(TIERED);
+        topic.put(
+                TopicMirror.CONFIG,
+                TopicMirror.copying("old", Uuid.ZERO, sizeLimit, 7, 1).toString());
+        topic.putAll(
+                Map.of(TopicMirror.SIZE_LIMIT, "0", "retention.ms", "5", "retention.bytes", "6"));
+        return TopicLogs.of(broker, "orders", TopicConfig.of(broker, topic));
+    }
+
+    @Test
+    void mirrorHasOnlyLocalRetention() {
+        LogConfig config = mirrored(100);
+        assertThat(config.retention().retentionMs()).isEqualTo(-1);
+        assertThat(config.retention().retentionBytes()).isEqualTo(-1);
+        assertThat(config.tiering().localRetentionMs()).isEqualTo(5);
+    }
+
+    @Test
+    void logOfMirrorHasTheTrueSizeLimit() {
+        assertThat(mirrored(100).messages().bytesMax()).isEqualTo(100);
+        assertThat(mirrored(TopicMirror.DEFAULT_SIZE_LIMIT).messages().bytesMax())
+                .isEqualTo(1_048_588);
     }
 }

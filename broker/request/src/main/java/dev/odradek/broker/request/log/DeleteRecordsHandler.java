@@ -74,12 +74,16 @@ public final class DeleteRecordsHandler
                 new DeleteRecordsPartitionResult()
                         .partitionIndex(requested.partitionIndex())
                         .lowWatermark(-1);
+        PartitionLookup.Result found =
+                lookup.find(Uuid.ZERO, topic, requested.partitionIndex(), false);
+        boolean isMirror =
+                found instanceof PartitionLookup.Found(var hosted) && hosted.mirror() != null;
         if (InternalTopics.isInternal(topic)
                 || topic.equals(InternalTopics.REMOTE_LOG_METADATA)
-                || (!topic.isEmpty() && topic.equals(schemaTopic))) {
+                || (!topic.isEmpty() && topic.equals(schemaTopic) && !isMirror)) {
             return result.errorCode(ErrorCode.INVALID_TOPIC_EXCEPTION.code());
         }
-        switch (lookup.find(Uuid.ZERO, topic, requested.partitionIndex(), false)) {
+        switch (found) {
             case PartitionLookup.NotHosted(ErrorCode error) -> result.errorCode(error.code());
             case PartitionLookup.Found(var partition) ->
                     batch.add(partition, () -> tryDelete(partition, requested, result, delayed));

@@ -13,6 +13,7 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.Provenance;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
@@ -153,5 +154,16 @@ class DeadLetterRouteTest {
     private boolean usesDeadLetterTopic(int shareVersion) {
         return ShareFetchConfig.of(broker(), image.configs().of(GROUP), shareVersion)
                 .usesDeadLetterTopic();
+    }
+
+    @Test
+    void rejectsMirror() {
+        create("dlq.t", 1);
+        set(
+                ConfigResource.topic("dlq.t"),
+                TopicMirror.CONFIG,
+                TopicMirror.copying("old:1", Uuid.ZERO, 5_000_000, 7, 1_000).toString());
+
+        assertUnusable(route(0), "read-only mirror");
     }
 }

@@ -15,6 +15,7 @@ import { Partitions } from './partitions.js'
 import { Records, recordsRequest } from './records.js'
 import { ChangeReplicationFactor } from './replication-factor.js'
 import { TopicGroups } from './topic-groups.js'
+import { TopicMirror } from './topic-mirror.js'
 import { TopicTransactions } from './topic-transactions.js'
 
 export function Topic({ route, me }) {
@@ -49,6 +50,7 @@ function Details({ topic, route, me, reload }) {
   const canDelete = may.delete && !topic.internal
   return [
     h(ProblemList, { key: 'problems', problems: reportedProblems(topic.problems) }),
+    topic.mirror && h(TopicMirror, { key: 'mirror', ...topic.mirror }),
     h(Summary, {
       key: 'summary',
       entries: [

@@ -117,6 +117,7 @@ export function QueryForm({ topic, parameters, reload }) {
     ),
     h('button', { class: 'main' }, 'Read'),
     topic.may.write &&
+      !topic.mirror &&
       h(DialogButton, { label: 'Produce record' }, onClose =>
         h(Produce, { topic, onClose, onSuccess: parameters.from === 'live' ? undefined : reload })
       ),

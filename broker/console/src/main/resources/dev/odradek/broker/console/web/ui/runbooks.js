@@ -10,6 +10,7 @@ const RUNBOOKS = {
   LOG_DAMAGED: 'operating/runbook-disks.md#replace-a-damaged-replica',
   METADATA_DAMAGED: 'operating/runbook-recovery.md#recover-a-damaged-metadata-log',
   MIN_ISR_LOWERED: 'operating/runbook-alerts.md#the-minimum-isr-is-lower-than-configured',
+  MIRROR_HALTED: 'operating/runbook-alerts.md#a-mirror-has-halted',
   MOVE_STUCK: 'operating/balancing.md#when-a-move-is-stuck',
   NODE_DISCONNECTED: 'operating/runbook-alerts.md#a-node-is-disconnected',
   NODE_DOWN: 'operating/runbook-alerts.md#a-node-is-down',
