@@ -160,8 +160,9 @@ record ArchitectureRules(String root) {
                     Set.of(java.security.SecureRandom.class),
                     "broker.check.NodeCheck",
                     Set.of(java.security.SecureRandom.class),
-                    "broker.mirror.cli.MirrorTool", Set.of(java.security.SecureRandom.class),
-"broker.restore.RestoreTool",
+                    "broker.mirror.cli.MirrorTool",
+                    Set.of(java.security.SecureRandom.class),
+                    "broker.restore.RestoreTool",
                     Set.of(java.security.SecureRandom.class),
                     "broker.storage.StorageTool",
                     Set.of(java.security.SecureRandom.class),
@@ -396,7 +397,7 @@ record ArchitectureRules(String root) {
                         .and(not(exactly("broker.Main")))
                         .and(not(exactly("broker.check.NodeCheck")))
                         .and(not(exactly("broker.mirror.cli.MirrorTool")))
-.and(not(exactly("broker.restore.OrphansTool")))
+                        .and(not(exactly("broker.restore.OrphansTool")))
                         .and(not(exactly("broker.restore.RestoreTool")))
                         .and(not(exactly("broker.storage.StorageTool")))
                         .and(not(exactly("broker.verify.VerifyTool")))

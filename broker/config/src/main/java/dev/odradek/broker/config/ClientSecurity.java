@@ -113,12 +113,9 @@ public record ClientSecurity(BrokerConfig config, String mechanism) {
                 QuorumSettings.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS.name(), "unused.invalid:9093");
         properties.put(
                 NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP.name(),
-                "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,"
-                        + LISTENER
-                        + ":"
-                        + protocol);
-return properties;
-}
+                "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT," + LISTENER + ":" + protocol);
+        return properties;
+    }
 
     private static boolean has(Map<String, String> settings, String prefix) {
         return settings.keySet().stream().anyMatch(name -> name.startsWith(prefix));

@@ -29,7 +29,6 @@ final class Console implements HttpPages {
     /// The paths from which a browser is redirected to the console's page.
     private static final Set<String> ENTRY_PATHS = Set.of("/", "/console", ConsolePages.FILES);
 
-    
     private static final Set<Part> DEFAULT_PARTS =
             EnumSet.of(Part.STRIMZI, Part.KAFKA_EXPORTER, Part.CLIENTS);
 

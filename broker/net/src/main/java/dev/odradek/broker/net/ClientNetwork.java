@@ -1,21 +1,22 @@
 package dev.odradek.broker.net;
 
-import dev.odradek.broker.config.ClientSecurity;
-import dev.odradek.broker.net.listener.BindFailedException;
-import dev.odradek.metadata.ClusterImage;
-import dev.odradek.broker.security.assembly.AuthenticationSetup;
-import java.util.Map;
-import dev.odradek.broker.dispatch.RequestDispatcher;
-import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.config.NodeEnvironment;
-import java.util.List;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.ClientSecurity;
+import dev.odradek.broker.config.LiveThreadCounts;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.net.loop.LoopCounts;
 import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.security.assembly.AuthenticationSetup;
 import dev.odradek.broker.security.assembly.SecurityPlugins;
-import dev.odradek.broker.config.LiveThreadCounts;
+import dev.odradek.metadata.ClusterImage;
+import java.util.List;
+import java.util.Map;
+
 /// The network of a command that is a client of clusters. It has one event loop for requests, and
 /// binds no listener.
 public final class ClientNetwork implements AutoCloseable {
@@ -23,14 +24,34 @@ public final class ClientNetwork implements AutoCloseable {
     private final NetworkServer network;
     private final ClientConnections connections;
 
-    public ClientNetwork(NodeEnvironment environment, SecurityPlugins plugins) throws BindFailedException {
+    public ClientNetwork(NodeEnvironment environment, SecurityPlugins plugins)
+            throws BindFailedException {
         BrokerConfig config = ClientSecurity.plaintextNode();
         Clock clock = environment.clock();
         var threads = new LiveThreadCounts(() -> config, 1);
-        var setup = new AuthenticationSetup(environment, threads, plugins, "", () -> ClusterImage.EMPTY, new RequestDispatcher());
+        var setup =
+                new AuthenticationSetup(
+                        environment,
+                        threads,
+                        plugins,
+                        "",
+                        () -> ClusterImage.EMPTY,
+                        new RequestDispatcher());
         this.coldReads = ColdReads.open(environment.tasks(), 1, () -> 1, clock);
-        this.network = NetworkServer.open(NodeListeners.network(config, new LoopCounts(1, 0)), NodeListeners.limits(config), List.of(), setup.dispatcher(), coldReads, clock);
-        this.connections = new ClientConnections(config, setup, network, new PeerChannels(network.peers(), clock, config.nodeId()));
+        this.network =
+                NetworkServer.open(
+                        NodeListeners.network(config, new LoopCounts(1, 0)),
+                        NodeListeners.limits(config),
+                        List.of(),
+                        setup.dispatcher(),
+                        coldReads,
+                        clock);
+        this.connections =
+                new ClientConnections(
+                        config,
+                        setup,
+                        network,
+                        new PeerChannels(network.peers(), clock, config.nodeId()));
     }
 
     /// Opens channels with the TLS and SASL settings among the properties of a Kafka client.

@@ -55,7 +55,7 @@ public record HttpBinding(
     }
 
     /// Resolves a host name, which may block. An empty name means all interfaces.
-public static InetSocketAddress address(String name, int port) throws IOException {
+    public static InetSocketAddress address(String name, int port) throws IOException {
         return name.isEmpty()
                 ? new InetSocketAddress(port)
                 : new InetSocketAddress(InetAddress.getByName(name), port);

@@ -1,54 +1,76 @@
 package dev.odradek.broker.mirror.cli;
 
-import dev.odradek.broker.mirror.cluster.MirrorException;
-import java.nio.file.Path;
-import dev.odradek.wire.message.Apis;
-import dev.odradek.broker.mirror.cluster.RemoteCluster;
-import dev.odradek.wire.codec.Message;
-import dev.odradek.wire.Api;
-import java.util.concurrent.CompletableFuture;
-import dev.odradek.broker.node.NodeReportTag;
-import java.util.concurrent.CompletionException;
-import dev.odradek.wire.message.DescribeLogDirsRequest;
-import java.util.function.Function;
-import java.util.List;
-import dev.odradek.broker.mirror.cluster.ClusterView;
-import dev.odradek.broker.mirror.cluster.Results;
 import static java.util.concurrent.CompletableFuture.completedFuture;
-/// Lets the main thread query a cluster step by step. Failures are thrown as [CompletionException]s.
+
+import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.node.NodeReportTag;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeLogDirsRequest;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/// Lets the main thread query a cluster step by step. Failures are thrown as
+/// [CompletionException]s.
 ///
 /// @param file the client properties, for error messages
 record BlockingCluster(RemoteCluster remote, Path file) {
-/// Starts a call on the event loop, and waits for its result.
-<T> T call(Function<RemoteCluster, CompletableFuture<T>> call) {
-  return completedFuture(remote).thenComposeAsync(call, remote.loop()::execute).join();
-}
+    /// Starts a call on the event loop, and waits for its result.
+    <T> T call(Function<RemoteCluster, CompletableFuture<T>> call) {
+        return completedFuture(remote).thenComposeAsync(call, remote.loop()::execute).join();
+    }
 
-<Q extends Message, R extends Message> R send(Api<Q, R> api, Q request) { return call(_ -> remote.sendToAny(api, _ -> request)); }
+    <Q extends Message, R extends Message> R send(Api<Q, R> api, Q request) {
+        return call(_ -> remote.sendToAny(api, _ -> request));
+    }
 
-/// Reads the metadata as the first request, whose failure is usually due to the settings.
-ClusterView connect() {
-  try { return call(RemoteCluster::refresh); } catch (CompletionException e) {
-    throw new MirrorException("Cannot connect to the %s. %s. Check bootstrap.servers, security.protocol and the credentials in %s".formatted(remote, MirrorException.reason(e), file));
-  }
-}
+    /// Reads the metadata as the first request, whose failure is usually due to the settings.
+    ClusterView connect() {
+        try {
+            return call(RemoteCluster::refresh);
+        } catch (CompletionException e) {
+            throw new MirrorException(
+                    "Cannot connect to the %s. %s. Check bootstrap.servers, security.protocol and the credentials in %s"
+                            .formatted(remote, MirrorException.reason(e), file));
+        }
+    }
 
+    /// Sends a request to all brokers at once, and returns the responses by broker ID.
+    <Q extends Message, R extends Message> Results<Integer, R> sendToAll(Api<Q, R> api, Q request) {
+        var results = new Results<Integer, R>();
+        return call(_ -> {
+            var brokers = remote.view().brokers();
+            return RemoteCluster.scatter(
+                    brokers.keySet(),
+                    brokers::get,
+                    results,
+                    (address, ids) ->
+                            remote.send(address, api, _ -> request)
+                                    .thenAccept(response ->
+                                            results.values().put(ids.getFirst(), response)));
+        });
+    }
 
-
-/// Sends a request to all brokers at once, and returns the responses by broker ID.
-<Q extends Message, R extends Message> Results<Integer, R> sendToAll(Api<Q, R> api, Q request) {
-  var results = new Results<Integer, R>();
-  return call(_ -> {
-    var brokers = remote.view().brokers();
-    return RemoteCluster.scatter(brokers.keySet(), brokers::get, results, (address, ids) -> remote.send(address, api, _ -> request).thenAccept(response -> results.values().put(ids.getFirst(), response)));
-  });
-}
-
-/// Returns the brokers that are known to reject copy writes. Releases that accept them also send node reports.
-List<Integer> brokersWithoutMirrors() {
-  var request = new DescribeLogDirsRequest().topics(List.of()).unknownTaggedFields(List.of(NodeReportTag.request()));
-  var responses = sendToAll(Apis.DESCRIBE_LOG_DIRS, request).values();
-  responses.values().removeIf(each -> each.errorCode() != 0 || NodeReportTag.read(each.unknownTaggedFields()) != null);
-  return List.copyOf(responses.keySet());
-}
+    /// Returns the brokers that are known to reject copy writes. Releases that accept them also
+    /// send node reports.
+    List<Integer> brokersWithoutMirrors() {
+        var request =
+                new DescribeLogDirsRequest()
+                        .topics(List.of())
+                        .unknownTaggedFields(List.of(NodeReportTag.request()));
+        var responses = sendToAll(Apis.DESCRIBE_LOG_DIRS, request).values();
+        responses
+                .values()
+                .removeIf(each ->
+                        each.errorCode() != 0
+                                || NodeReportTag.read(each.unknownTaggedFields()) != null);
+        return List.copyOf(responses.keySet());
+    }
 }

@@ -1,127 +1,195 @@
 package dev.odradek.broker.mirror.cli;
 
-import java.util.TreeMap;
-import java.util.HashMap;
-import java.util.Map;
-import dev.odradek.metadata.TopicMirror;
-import dev.odradek.wire.codec.Uuid;
-import java.util.concurrent.CompletionException;
-import dev.odradek.base.time.Clock;
-import dev.odradek.broker.mirror.cluster.MirrorException;
-import java.util.List;
-import java.util.SortedMap;
-import dev.odradek.wire.TopicPartition;
-import java.util.regex.Pattern;
-import java.util.ArrayList;
-import dev.odradek.broker.mirror.cluster.LogOffset;
-import java.util.TreeSet;
 import static dev.odradek.broker.mirror.cli.Output.orUnknown;
+
+import dev.odradek.base.time.Clock;
 import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.LogOffset;
+import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.groups.GroupOffsets;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
+
 /// Shows the state of the mirrors, from the two clusters alone.
 final class DescribeCommand {
-private final BlockingCluster source;
-private final BlockingCluster target;
-private final Clock clock;
-private final Output output;
-private final SortedMap<TopicPartition, Lag> lags = new TreeMap<>();
-private final List<String> obstacles = new ArrayList<>();
+    private final BlockingCluster source;
+    private final BlockingCluster target;
+    private final Clock clock;
+    private final Output output;
+    private final SortedMap<TopicPartition, Lag> lags = new TreeMap<>();
+    private final List<String> obstacles = new ArrayList<>();
 
-DescribeCommand(BlockingCluster source, BlockingCluster target, Clock clock, Output output) {
-  this.source = source; this.target = target; this.clock = clock; this.output = output;
-}
-
-/// Returns false if a topic is halted or its lag is unknown.
-boolean run(Pattern topics, Pattern groups) {
-  ClusterView to = target.connect();
-  var mirrors = target.call(remote -> MirroredTopics.read(remote, topics));
-  if (mirrors.isEmpty()) { output.print("empty", "The target has no mirror that matches " + topics); return true; }
-  List<Integer> unable = target.brokersWithoutMirrors();
-  for (TopicPartition partition : to.partitions(mirrors.keySet())) {
-    int leader = to.leader(partition).id();
-    if (unable.contains(leader)) { obstacles.add("%s waits for another leader, because broker %s cannot mirror".formatted(partition, leader)); }
-  }
-  try {
-    measure(comparablePartitions(mirrors, source.connect()));
-    compareGroups(groups);
-  } catch (MirrorException | CompletionException e) { obstacles.add(MirrorException.reason(e)); }
-  return print(mirrors);
-}
-
-private List<TopicPartition> comparablePartitions(Map<String, TopicMirror> mirrors, ClusterView from) {
-  var names = new ArrayList<String>();
-  mirrors.forEach((name, mirror) -> {
-    ClusterView.Topic topic = from.topics().get(name);
-    Uuid id = mirror.sourceTopicId();
-    if (!mirror.sourceClusterId().equals(from.clusterId())) { obstacles.add(name + " is a mirror of another cluster, " + mirror.sourceClusterId()); }
-    else if (topic == null || !(id.equals(Uuid.ZERO) || id.equals(topic.id()))) { obstacles.add(name + " was deleted in the source, or the user may not describe it"); }
-    else { names.add(name); }
-  });
-  return from.partitions(names);
-}
-
-private void measure(List<TopicPartition> partitions) {
-  // The target comes first, so that it cannot overtake the source's values.
-  var copied = offsets(target, LogOffset.END, partitions);
-  var starts = offsets(source, LogOffset.START, partitions);
-  var ends = offsets(source, LogOffset.END, List.copyOf(starts.keySet()));
-  for (TopicPartition partition : partitions) {
-    Lag lag = Lag.UNKNOWN;
-    if (copied.get(partition) instanceof Long position && ends.get(partition) instanceof Long end) {
-      if (position > end) { obstacles.add("%s ends at %s in the source, before its copy at %s".formatted(partition, end, position)); }
-      long next = Math.max(position, starts.getOrDefault(partition, 0L));
-      lag = source.call(remote -> Lag.measure(remote, partition, next, end, clock.wallMs()));
+    DescribeCommand(BlockingCluster source, BlockingCluster target, Clock clock, Output output) {
+        this.source = source;
+        this.target = target;
+        this.clock = clock;
+        this.output = output;
     }
-    lags.put(partition, lag);
-  }
-}
 
-private Map<TopicPartition, Long> offsets(BlockingCluster cluster, LogOffset offset, List<TopicPartition> partitions) {
-  var results = cluster.call(remote -> offset.read(remote, partitions));
-  results.errors().forEach((partition, error) -> obstacles.add("Cannot read %s in the %s: %s".formatted(partition, cluster.remote(), error)));
-  return results.values();
-}
+    /// Returns false if a topic is halted or its lag is unknown.
+    boolean run(Pattern topics, Pattern groups) {
+        ClusterView to = target.connect();
+        var mirrors = target.call(remote -> MirroredTopics.read(remote, topics));
+        if (mirrors.isEmpty()) {
+            output.print("empty", "The target has no mirror that matches " + topics);
+            return true;
+        }
+        List<Integer> unable = target.brokersWithoutMirrors();
+        for (TopicPartition partition : to.partitions(mirrors.keySet())) {
+            int leader = to.leader(partition).id();
+            if (unable.contains(leader)) {
+                obstacles.add(
+                        "%s waits for another leader, because broker %s cannot mirror"
+                                .formatted(partition, leader));
+            }
+        }
+        try {
+            measure(comparablePartitions(mirrors, source.connect()));
+            compareGroups(groups);
+        } catch (MirrorException | CompletionException e) {
+            obstacles.add(MirrorException.reason(e));
+        }
+        return print(mirrors);
+    }
 
-private void compareGroups(Pattern groups) {
-  var copies = target.call(remote -> new GroupOffsets(remote).read(groups)).orThrow("read the target's group");
-  var originals = source.call(remote -> new GroupOffsets(remote).read(groups)).orThrow("read the source's group");
-  var ahead = new TreeSet<String>();
-  var behind = new TreeSet<String>();
-  originals.forEach((group, offsets) -> offsets.forEach((partition, original) -> {
-    var copy = copies.getOrDefault(group, Map.of()).get(partition);
-    long offset = copy == null ? -1 : copy.offset();
-    if (lags.containsKey(partition) && offset != original.offset()) { (offset > original.offset() ? ahead : behind).add(group); }
-  }));
-  if (!ahead.isEmpty()) { obstacles.add("Groups " + ahead + " are ahead in the target, and are never moved back"); }
-  if (!behind.isEmpty()) { obstacles.add("Groups " + behind + " are behind in the target, and wait for " + slowestPartition()); }
-}
+    private List<TopicPartition> comparablePartitions(
+            Map<String, TopicMirror> mirrors, ClusterView from) {
+        var names = new ArrayList<String>();
+        mirrors.forEach((name, mirror) -> {
+            ClusterView.Topic topic = from.topics().get(name);
+            Uuid id = mirror.sourceTopicId();
+            if (!mirror.sourceClusterId().equals(from.clusterId())) {
+                obstacles.add(
+                        name + " is a mirror of another cluster, " + mirror.sourceClusterId());
+            } else if (topic == null || !(id.equals(Uuid.ZERO) || id.equals(topic.id()))) {
+                obstacles.add(name + " was deleted in the source, or the user may not describe it");
+            } else {
+                names.add(name);
+            }
+        });
+        return from.partitions(names);
+    }
 
-/// Names the partition whose last stable offset is furthest from the source's end.
-private String slowestPartition() {
-  var partitions = List.copyOf(lags.keySet());
-  var gaps = source.call(remote -> LogOffset.END.read(remote, partitions)).values();
-  var stable = target.call(remote -> LogOffset.LAST_STABLE.read(remote, partitions)).values();
-  gaps.replaceAll((partition, end) -> end - stable.getOrDefault(partition, 0L));
-  return gaps.entrySet().stream().filter(gap -> gap.getValue() > 0).max(Map.Entry.comparingByValue()).map(gap -> "the records or open transactions of " + gap.getKey()).orElse("the copier, which skips groups with members in the target");
-}
+    private void measure(List<TopicPartition> partitions) {
+        // The target comes first, so that it cannot overtake the source's values.
+        var copied = offsets(target, LogOffset.END, partitions);
+        var starts = offsets(source, LogOffset.START, partitions);
+        var ends = offsets(source, LogOffset.END, List.copyOf(starts.keySet()));
+        for (TopicPartition partition : partitions) {
+            Lag lag = Lag.UNKNOWN;
+            if (copied.get(partition) instanceof Long position
+                    && ends.get(partition) instanceof Long end) {
+                if (position > end) {
+                    obstacles.add(
+                            "%s ends at %s in the source, before its copy at %s"
+                                    .formatted(partition, end, position));
+                }
+                long next = Math.max(position, starts.getOrDefault(partition, 0L));
+                lag =
+                        source.call(remote ->
+                                Lag.measure(remote, partition, next, end, clock.wallMs()));
+            }
+            lags.put(partition, lag);
+        }
+    }
 
-private boolean print(Map<String, TopicMirror> mirrors) {
-  var byTopic = new HashMap<String, Lag>();
-  lags.forEach((partition, lag) -> byTopic.merge(partition.topic(), lag, Lag::plus));
-  int width = mirrors.keySet().stream().mapToInt(String::length).reduce("TOPIC".length(), Math::max);
-  String row = "%-" + width + "s  %-7s  %12s  %11s  %s";
-  output.heading(row.formatted("TOPIC", "STAGE", "LAG-RECORDS", "LAG-SECONDS", "").strip());
-  boolean isHealthy = true;
-  for (var entry : mirrors.entrySet()) {
-    String topic = entry.getKey();
-    TopicMirror mirror = entry.getValue();
-    Lag lag = byTopic.getOrDefault(topic, Lag.UNKNOWN);
-    isHealthy &= lag.records() != null && mirror.stage() != TopicMirror.Stage.HALTED;
-    String line = row.formatted(topic, mirror.stage(), orUnknown(lag.records()), orUnknown(lag.seconds()), mirror.haltReason());
-    output.print("topic", line.strip(), json -> json.field("topic", topic).field("stage", mirror.stage()).field("lagRecords", lag.records()).field("lagSeconds", lag.seconds()).field("haltReason", mirror.haltReason()));
-  }
-  obstacles.forEach(obstacle -> output.print("obstacle", obstacle));
-  return isHealthy;
-}
+    private Map<TopicPartition, Long> offsets(
+            BlockingCluster cluster, LogOffset offset, List<TopicPartition> partitions) {
+        var results = cluster.call(remote -> offset.read(remote, partitions));
+        results.errors()
+                .forEach((partition, error) ->
+                        obstacles.add(
+                                "Cannot read %s in the %s: %s"
+                                        .formatted(partition, cluster.remote(), error)));
+        return results.values();
+    }
+
+    private void compareGroups(Pattern groups) {
+        var copies =
+                target.call(remote -> new GroupOffsets(remote).read(groups))
+                        .orThrow("read the target's group");
+        var originals =
+                source.call(remote -> new GroupOffsets(remote).read(groups))
+                        .orThrow("read the source's group");
+        var ahead = new TreeSet<String>();
+        var behind = new TreeSet<String>();
+        originals.forEach((group, offsets) ->
+                offsets.forEach((partition, original) -> {
+                    var copy = copies.getOrDefault(group, Map.of()).get(partition);
+                    long offset = copy == null ? -1 : copy.offset();
+                    if (lags.containsKey(partition) && offset != original.offset()) {
+                        (offset > original.offset() ? ahead : behind).add(group);
+                    }
+                }));
+        if (!ahead.isEmpty()) {
+            obstacles.add("Groups " + ahead + " are ahead in the target, and are never moved back");
+        }
+        if (!behind.isEmpty()) {
+            obstacles.add(
+                    "Groups "
+                            + behind
+                            + " are behind in the target, and wait for "
+                            + slowestPartition());
+        }
+    }
+
+    /// Names the partition whose last stable offset is furthest from the source's end.
+    private String slowestPartition() {
+        var partitions = List.copyOf(lags.keySet());
+        var gaps = source.call(remote -> LogOffset.END.read(remote, partitions)).values();
+        var stable = target.call(remote -> LogOffset.LAST_STABLE.read(remote, partitions)).values();
+        gaps.replaceAll((partition, end) -> end - stable.getOrDefault(partition, 0L));
+        return gaps.entrySet().stream()
+                .filter(gap -> gap.getValue() > 0)
+                .max(Map.Entry.comparingByValue())
+                .map(gap -> "the records or open transactions of " + gap.getKey())
+                .orElse("the copier, which skips groups with members in the target");
+    }
+
+    private boolean print(Map<String, TopicMirror> mirrors) {
+        var byTopic = new HashMap<String, Lag>();
+        lags.forEach((partition, lag) -> byTopic.merge(partition.topic(), lag, Lag::plus));
+        int width =
+                mirrors.keySet().stream()
+                        .mapToInt(String::length)
+                        .reduce("TOPIC".length(), Math::max);
+        String row = "%-" + width + "s  %-7s  %12s  %11s  %s";
+        output.heading(row.formatted("TOPIC", "STAGE", "LAG-RECORDS", "LAG-SECONDS", "").strip());
+        boolean isHealthy = true;
+        for (var entry : mirrors.entrySet()) {
+            String topic = entry.getKey();
+            TopicMirror mirror = entry.getValue();
+            Lag lag = byTopic.getOrDefault(topic, Lag.UNKNOWN);
+            isHealthy &= lag.records() != null && mirror.stage() != TopicMirror.Stage.HALTED;
+            String line =
+                    row.formatted(
+                            topic,
+                            mirror.stage(),
+                            orUnknown(lag.records()),
+                            orUnknown(lag.seconds()),
+                            mirror.haltReason());
+            output.print(
+                    "topic",
+                    line.strip(),
+                    json ->
+                            json.field("topic", topic)
+                                    .field("stage", mirror.stage())
+                                    .field("lagRecords", lag.records())
+                                    .field("lagSeconds", lag.seconds())
+                                    .field("haltReason", mirror.haltReason()));
+        }
+        obstacles.forEach(obstacle -> output.print("obstacle", obstacle));
+        return isHealthy;
+    }
 }

@@ -1,49 +1,72 @@
 package dev.odradek.broker.mirror.cli;
 
-import java.util.TreeMap;
-import java.util.function.Supplier;
-import java.util.List;
-import java.util.Set;
 import dev.odradek.base.measure.Metric;
-import dev.odradek.base.task.WorkerPool;
-import java.util.Map;
 import dev.odradek.base.measure.Metrics;
-import dev.odradek.broker.net.http.HttpPages;
-import java.util.ArrayList;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.mirror.copy.CopyProgress;
+import dev.odradek.broker.net.http.HttpPages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /// Serves the metrics of a copier to Prometheus.
 final class MetricsPage implements HttpPages {
-private static final String PREFIX = "odradek.mirror:type=Copier,name=";
+    private static final String PREFIX = "odradek.mirror:type=Copier,name=";
 
-private final Metrics metrics = new Metrics();
-private final MetricsText text = new MetricsText(metrics, null, null);
-private final Supplier<Progress> progress;
-private final WorkerPool workers;
+    private final Metrics metrics = new Metrics();
+    private final MetricsText text = new MetricsText(metrics, null, null);
+    private final Supplier<Progress> progress;
+    private final WorkerPool workers;
 
-/// @param progress called by the workers
-MetricsPage(Supplier<Progress> progress, WorkerPool workers) {
-  this.progress = progress; this.workers = workers;
-  metrics.add("odradek.mirror:type=Copier", new Metric.Group(Map.<String, Supplier<?>>of("copied-bytes-total", () -> progress.get().copiedBytes())));
-  addByTopic("LagRecords", Progress::lag);
-  addByTopic("BlockedPartitions", all -> all.stream().filter(each -> each.obstacle() != null).count());
-}
+    /// @param progress called by the workers
+    MetricsPage(Supplier<Progress> progress, WorkerPool workers) {
+        this.progress = progress;
+        this.workers = workers;
+        metrics.add(
+                "odradek.mirror:type=Copier",
+                new Metric.Group(
+                        Map.<String, Supplier<?>>of(
+                                "copied-bytes-total", () -> progress.get().copiedBytes())));
+        addByTopic("LagRecords", Progress::lag);
+        addByTopic(
+                "BlockedPartitions",
+                all -> all.stream().filter(each -> each.obstacle() != null).count());
+    }
 
-private void addByTopic(String name, Function<List<CopyProgress>, @Nullable Long> measure) {
-  metrics.addAll(PREFIX + name + ",topic=*", visitor -> {
-    var topics = new TreeMap<String, List<CopyProgress>>();
-    progress.get().partitions().forEach((partition, each) -> topics.computeIfAbsent(partition.topic(), _ -> new ArrayList<>()).add(each));
-    topics.forEach((topic, partitions) -> {
-      if (measure.apply(partitions) instanceof Long value) { visitor.metric(new Metric.Gauge(() -> value), topic); }
-    });
-  });
-}
+    private void addByTopic(String name, Function<List<CopyProgress>, @Nullable Long> measure) {
+        metrics.addAll(
+                PREFIX + name + ",topic=*",
+                visitor -> {
+                    var topics = new TreeMap<String, List<CopyProgress>>();
+                    progress.get()
+                            .partitions()
+                            .forEach((partition, each) ->
+                                    topics.computeIfAbsent(
+                                                    partition.topic(), _ -> new ArrayList<>())
+                                            .add(each));
+                    topics.forEach((topic, partitions) -> {
+                        if (measure.apply(partitions) instanceof Long value) {
+                            visitor.metric(new Metric.Gauge(() -> value), topic);
+                        }
+                    });
+                });
+    }
 
-@Override public void handle(HttpPages.Request request, HttpPages.Responder responder) {
-  if (request.path().equals("/metrics")) {
-    workers.execute(() -> responder.stream(MetricsText.CONTENT_TYPE, out -> text.write(Set.of(MetricsText.Part.STRIMZI), out)));
-  } else { responder.text(404, "The copier serves only /metrics"); }
-}
+    @Override
+    public void handle(HttpPages.Request request, HttpPages.Responder responder) {
+        if (request.path().equals("/metrics")) {
+            workers.execute(() ->
+                    responder.stream(
+                            MetricsText.CONTENT_TYPE,
+                            out -> text.write(Set.of(MetricsText.Part.STRIMZI), out)));
+        } else {
+            responder.text(404, "The copier serves only /metrics");
+        }
+    }
 }

@@ -2,113 +2,170 @@ package dev.odradek.broker.mirror.cli;
 
 import dev.odradek.broker.config.setting.HostPort;
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import net.sourceforge.argparse4j.ArgumentParsers;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import net.sourceforge.argparse4j.inf.ArgumentParserException;
-import java.util.Locale;
-import net.sourceforge.argparse4j.inf.ArgumentParser;
 import net.sourceforge.argparse4j.impl.Arguments;
+import net.sourceforge.argparse4j.inf.Argument;
+import net.sourceforge.argparse4j.inf.ArgumentParser;
+import net.sourceforge.argparse4j.inf.ArgumentParserException;
 import net.sourceforge.argparse4j.inf.Namespace;
 import net.sourceforge.argparse4j.inf.Subparser;
-import net.sourceforge.argparse4j.inf.Argument;
+import org.jspecify.annotations.Nullable;
+
 /// The parsed command line of `odradek-mirror.sh`. Each command has only some of the options.
 final class MirrorOptions {
-enum Command { CHECK, RUN, DESCRIBE, ACLS, STOP }
+    enum Command {
+        CHECK,
+        RUN,
+        DESCRIBE,
+        ACLS,
+        STOP
+    }
 
-private static final Pattern ALL = Pattern.compile(".*");
+    private static final Pattern ALL = Pattern.compile(".*");
 
-private final Namespace values;
+    private final Namespace values;
 
-/// @throws ArgumentParserException if the arguments are invalid, or request the help
-MirrorOptions(ArgumentParser parser, String... args) throws ArgumentParserException {
-  values = parser.parseArgs(args);
-  if (values.get("source") == null && !isSet("now")) { throw new ArgumentParserException("--source is required, except with stop --now", parser); }
-}
+    /// @throws ArgumentParserException if the arguments are invalid, or request the help
+    MirrorOptions(ArgumentParser parser, String... args) throws ArgumentParserException {
+        values = parser.parseArgs(args);
+        if (values.get("source") == null && !isSet("now")) {
+            throw new ArgumentParserException(
+                    "--source is required, except with stop --now", parser);
+        }
+    }
 
-static ArgumentParser parser() {
-  ArgumentParser parser = ArgumentParsers.newArgumentParser("odradek-mirror.sh")
-    .description("Copies a running Kafka cluster to Odradek, with the same offsets. The source is only read. See docs/operating/mirroring.md.")
-    .epilog("Exit status: 0 success, 1 failure, 2 invalid arguments");
-  parser.addArgument("--source").metavar("FILE").help("the source's client properties");
-  parser.addArgument("--target").metavar("FILE").required(true).help("the target's client properties");
-  flag(parser, "--json", "prints one JSON object per line");
-  selection(command(parser, Command.CHECK, "reports what would prevent mirroring"), true);
+    static ArgumentParser parser() {
+        ArgumentParser parser =
+                ArgumentParsers.newArgumentParser("odradek-mirror.sh")
+                        .description(
+                                "Copies a running Kafka cluster to Odradek, with the same offsets. The source is only read. See docs/operating/mirroring.md.")
+                        .epilog("Exit status: 0 success, 1 failure, 2 invalid arguments");
+        parser.addArgument("--source").metavar("FILE").help("the source's client properties");
+        parser.addArgument("--target")
+                .metavar("FILE")
+                .required(true)
+                .help("the target's client properties");
+        flag(parser, "--json", "prints one JSON object per line");
+        selection(command(parser, Command.CHECK, "reports what would prevent mirroring"), true);
 
-  Subparser run = command(parser, Command.RUN, "copies until it is ended");
-  selection(run, true);
-  number(run, "--rate", 0).metavar("BYTES").help("limits the bytes per second");
-  run.addArgument("--metrics").type(MirrorOptions::address).metavar("HOST:PORT").help("serves /metrics; an empty host means all interfaces");
+        Subparser run = command(parser, Command.RUN, "copies until it is ended");
+        selection(run, true);
+        number(run, "--rate", 0).metavar("BYTES").help("limits the bytes per second");
+        run.addArgument("--metrics")
+                .type(MirrorOptions::address)
+                .metavar("HOST:PORT")
+                .help("serves /metrics; an empty host means all interfaces");
 
-  selection(command(parser, Command.DESCRIBE, "shows stages, lag and obstacles"), false);
-  Subparser acls = command(parser, Command.ACLS, "adds the ACLs that the target lacks");
-  flag(acls, "--dry-run", "only lists them");
+        selection(command(parser, Command.DESCRIBE, "shows stages, lag and obstacles"), false);
+        Subparser acls = command(parser, Command.ACLS, "adds the ACLs that the target lacks");
+        flag(acls, "--dry-run", "only lists them");
 
-  Subparser stop = command(parser, Command.STOP, "makes mirrors writable, for good");
-  selection(stop, true);
-  flag(stop, "--now", "does not wait for the source, and aborts open transactions");
-  number(stop, "--timeout-ms", 300_000).metavar("MS").help("the default is 300000");
-  return parser;
-}
+        Subparser stop = command(parser, Command.STOP, "makes mirrors writable, for good");
+        selection(stop, true);
+        flag(stop, "--now", "does not wait for the source, and aborts open transactions");
+        number(stop, "--timeout-ms", 300_000).metavar("MS").help("the default is 300000");
+        return parser;
+    }
 
-private static Subparser command(ArgumentParser parser, Command command, String help) {
-  String name = command.name().toLowerCase(Locale.ROOT);
-  Subparser added = parser.addSubparsers().addParser(name).help(help);
-  flag(added, "--json", "prints one JSON object per line");
-  return added.setDefault("command", command);
-}
+    private static Subparser command(ArgumentParser parser, Command command, String help) {
+        String name = command.name().toLowerCase(Locale.ROOT);
+        Subparser added = parser.addSubparsers().addParser(name).help(help);
+        flag(added, "--json", "prints one JSON object per line");
+        return added.setDefault("command", command);
+    }
 
-private static void selection(Subparser command, boolean needsTopics) {
-  regex(command, "--topics").required(needsTopics).help("matches whole topic names");
-  regex(command, "--groups").help("matches whole group IDs; the default is all");
-}
+    private static void selection(Subparser command, boolean needsTopics) {
+        regex(command, "--topics").required(needsTopics).help("matches whole topic names");
+        regex(command, "--groups").help("matches whole group IDs; the default is all");
+    }
 
-private static void flag(ArgumentParser parser, String name, String help) {
-  parser.addArgument(name).action(Arguments.storeTrue()).setDefault(Arguments.SUPPRESS).help(help);
-}
+    private static void flag(ArgumentParser parser, String name, String help) {
+        parser.addArgument(name)
+                .action(Arguments.storeTrue())
+                .setDefault(Arguments.SUPPRESS)
+                .help(help);
+    }
 
-private static Argument number(Subparser command, String name, long byDefault) {
-  return command.addArgument(name).type(Long.class).choices(Arguments.range(1L, Long.MAX_VALUE / 2)).setDefault(byDefault);
-}
+    private static Argument number(Subparser command, String name, long byDefault) {
+        return command.addArgument(name)
+                .type(Long.class)
+                .choices(Arguments.range(1L, Long.MAX_VALUE / 2))
+                .setDefault(byDefault);
+    }
 
-private static Argument regex(Subparser command, String name) {
-  return command.addArgument(name).type(MirrorOptions::pattern).metavar("REGEX").setDefault(ALL);
-}
+    private static Argument regex(Subparser command, String name) {
+        return command.addArgument(name)
+                .type(MirrorOptions::pattern)
+                .metavar("REGEX")
+                .setDefault(ALL);
+    }
 
-private static Pattern pattern(ArgumentParser parser, Argument argument, String text) throws ArgumentParserException {
-  try { return Pattern.compile(text); } catch (PatternSyntaxException e) {
-    String message = text + " is not a regular expression: " + e.getDescription();
-    throw new ArgumentParserException(message, e, parser, argument);
-  }
-}
+    private static Pattern pattern(ArgumentParser parser, Argument argument, String text)
+            throws ArgumentParserException {
+        try {
+            return Pattern.compile(text);
+        } catch (PatternSyntaxException e) {
+            String message = text + " is not a regular expression: " + e.getDescription();
+            throw new ArgumentParserException(message, e, parser, argument);
+        }
+    }
 
-private static HostPort address(ArgumentParser parser, Argument argument, String text) throws ArgumentParserException {
-  return HostPort.parse(text).orElseThrow(() -> new ArgumentParserException("must be HOST:PORT", parser, argument));
-}
+    private static HostPort address(ArgumentParser parser, Argument argument, String text)
+            throws ArgumentParserException {
+        return HostPort.parse(text)
+                .orElseThrow(
+                        () -> new ArgumentParserException("must be HOST:PORT", parser, argument));
+    }
 
-private boolean isSet(String flag) { return values.get(flag) != null; }
+    private boolean isSet(String flag) {
+        return values.get(flag) != null;
+    }
 
-Command command() { return values.get("command"); }
+    Command command() {
+        return values.get("command");
+    }
 
-Path source() { return Path.of(values.getString("source")); }
+    Path source() {
+        return Path.of(values.getString("source"));
+    }
 
-Path target() { return Path.of(values.getString("target")); }
+    Path target() {
+        return Path.of(values.getString("target"));
+    }
 
-Pattern topics() { return values.get("topics"); }
+    Pattern topics() {
+        return values.get("topics");
+    }
 
-Pattern groups() { return values.get("groups"); }
+    Pattern groups() {
+        return values.get("groups");
+    }
 
-/// Returns 0 for no limit.
-long bytesPerSecond() { return values.getLong("rate"); }
+    /// Returns 0 for no limit.
+    long bytesPerSecond() {
+        return values.getLong("rate");
+    }
 
-@Nullable HostPort metrics() { return values.get("metrics"); }
+    @Nullable HostPort metrics() {
+        return values.get("metrics");
+    }
 
-long timeoutMs() { return values.getLong("timeout_ms"); }
+    long timeoutMs() {
+        return values.getLong("timeout_ms");
+    }
 
-boolean isJson() { return isSet("json"); }
+    boolean isJson() {
+        return isSet("json");
+    }
 
-boolean isNow() { return isSet("now"); }
+    boolean isNow() {
+        return isSet("now");
+    }
 
-boolean isDryRun() { return isSet("dry_run"); }
+    boolean isDryRun() {
+        return isSet("dry_run");
+    }
 }

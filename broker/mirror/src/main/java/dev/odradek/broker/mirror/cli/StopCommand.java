@@ -1,24 +1,51 @@
 package dev.odradek.broker.mirror.cli;
 
 import dev.odradek.base.time.Clock;
-import org.jspecify.annotations.Nullable;
 import dev.odradek.broker.mirror.MirrorStop;
+import org.jspecify.annotations.Nullable;
+
 /// Runs a [MirrorStop], and prints its result.
 ///
 /// @param source null for `--now`
 record StopCommand(@Nullable BlockingCluster source, BlockingCluster target, Output output) {
-boolean run(MirrorOptions options, Clock clock) {
-  target.connect();
-  if (source != null) { source.connect(); }
-  var stop = new MirrorStop(target.remote(), clock, options.topics(), options.timeoutMs(), reason -> output.print("waiting", "Waiting: " + reason));
-  MirrorStop.Result result = target.call(_ -> source == null ? stop.now() : stop.planned(source.remote(), options.groups()));
-  for (var each : result.aborted()) {
-    output.print("aborted", "Aborted the transaction of producer %s in %s, from offset %s".formatted(each.producerId(), each.partition(), each.firstOffset()),
-      json -> json.field("topic", each.partition().topic()).field("partition", each.partition().partition()).field("producerId", Long.toString(each.producerId())).field("firstOffset", each.firstOffset()));
-  }
-  result.warnings().forEach(output::warning);
-  for (String topic : result.topics()) { output.print("stopped", "Topic " + topic + " is writable", json -> json.field("topic", topic)); }
-  if (result.topics().isEmpty()) { output.warning("The target has no mirror that matches " + options.topics()); }
-  return true;
-}
+    boolean run(MirrorOptions options, Clock clock) {
+        target.connect();
+        if (source != null) {
+            source.connect();
+        }
+        var stop =
+                new MirrorStop(
+                        target.remote(),
+                        clock,
+                        options.topics(),
+                        options.timeoutMs(),
+                        reason -> output.print("waiting", "Waiting: " + reason));
+        MirrorStop.Result result =
+                target.call(_ ->
+                        source == null
+                                ? stop.now()
+                                : stop.planned(source.remote(), options.groups()));
+        for (var each : result.aborted()) {
+            output.print(
+                    "aborted",
+                    "Aborted the transaction of producer %s in %s, from offset %s"
+                            .formatted(each.producerId(), each.partition(), each.firstOffset()),
+                    json ->
+                            json.field("topic", each.partition().topic())
+                                    .field("partition", each.partition().partition())
+                                    .field("producerId", Long.toString(each.producerId()))
+                                    .field("firstOffset", each.firstOffset()));
+        }
+        result.warnings().forEach(output::warning);
+        for (String topic : result.topics()) {
+            output.print(
+                    "stopped",
+                    "Topic " + topic + " is writable",
+                    json -> json.field("topic", topic));
+        }
+        if (result.topics().isEmpty()) {
+            output.warning("The target has no mirror that matches " + options.topics());
+        }
+        return true;
+    }
 }

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe; the text is written on the calling thread.
 public final class MetricsText {
-public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
-
+    public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     /// A section of the output that can be requested by name.
     public enum Part {
