@@ -170,7 +170,7 @@ class MirrorTopicTest {
                             "odradek_server_mirror_sincecaughtupms{",
                             "partitionswithlatetransactionscount 0");
 
-            advance(node, "t", MIRROR.closing());
+            advance(node, "t", MIRROR.halted("a gap").closing());
             assertThat(abort(node, PRODUCER)).isEqualTo(ErrorCode.NONE);
             assertThat(node.produce("t", 0, 1, null, new byte[1]).errorCode())
                     .isEqualTo(ErrorCode.POLICY_VIOLATION.code());

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param maxMessageBytes the size limit after the stop, or [#DEFAULT_SIZE_LIMIT]
 /// @param producerShift the non-negative distance by which [#shift] moves producer IDs
 /// @param firstEpoch the first leader epoch of every partition, far above those of the source
+/// @param createdMs a time before the first record was copied, or [#NEVER]
 /// @param caughtUpMs a time up to which all records of the source are copied, or [#NEVER]
 /// @param haltReason empty unless the topic has halted
 public record TopicMirror(
@@ -25,6 +26,7 @@ public record TopicMirror(
         int maxMessageBytes,
         long producerShift,
         int firstEpoch,
+        long createdMs,
         long caughtUpMs,
         String haltReason) {
     public static final String CONFIG = "odradek.mirror";
@@ -38,7 +40,7 @@ public record TopicMirror(
     /// The lowest producer ID of a copied batch. No cluster issues IDs this high.
     public static final long PRODUCER_ID_MIN = 1L << 62;
 
-    private static final int FIELDS = 8;
+    private static final int FIELDS = 9;
 
     /// The stages in their order. A mirror can skip a stage, but never returns to an earlier one.
     public enum Stage {
@@ -70,6 +72,7 @@ public record TopicMirror(
                 producerShift,
                 firstEpoch,
                 NEVER,
+                NEVER,
                 "");
     }
 
@@ -97,7 +100,8 @@ public record TopicMirror(
                             Long.parseLong(fields[4]),
                             Integer.parseInt(fields[5]),
                             Long.parseLong(fields[6]),
-                            fields[7]);
+                            Long.parseLong(fields[7]),
+                            fields[8]);
             return mirror.isValid() ? mirror : null;
         } catch (IllegalArgumentException _) {
             return null;
@@ -109,6 +113,7 @@ public record TopicMirror(
                 && producerShift >= 0
                 && firstEpoch >= 0
                 && firstEpoch <= TopicRestore.LEADER_EPOCH_MAX
+                && createdMs >= NEVER
                 && caughtUpMs >= NEVER;
     }
 
@@ -118,6 +123,19 @@ public record TopicMirror(
         return producerId < 0
                 ? producerId
                 : PRODUCER_ID_MIN + Math.floorMod(producerId + producerShift, PRODUCER_ID_MIN);
+    }
+
+    public TopicMirror created(long timeMs) {
+        return new TopicMirror(
+                stage,
+                sourceClusterId,
+                sourceTopicId,
+                maxMessageBytes,
+                producerShift,
+                firstEpoch,
+                timeMs,
+                caughtUpMs,
+                haltReason);
     }
 
     public TopicMirror halted(String reason) {
@@ -144,13 +162,15 @@ public record TopicMirror(
                 bytes,
                 producerShift,
                 firstEpoch,
+                createdMs,
                 timeMs,
                 reason);
     }
 
-    /// Whether `next` describes the same copy, in this stage or a later one.
+    /// Whether `next` describes the same copy, in this stage or a later one, and erases no halt.
     public boolean mayBecome(TopicMirror next) {
         return next.stage.compareTo(stage) >= 0
+                && (haltReason.isEmpty() || !next.haltReason.isEmpty())
                 && next.equals(
                         with(next.stage, next.maxMessageBytes, next.caughtUpMs, next.haltReason));
     }
@@ -163,7 +183,7 @@ public record TopicMirror(
 
     @Override
     public String toString() {
-        return "%s:%s:%s:%s:%s:%s:%s:%s"
+        return "%s:%s:%s:%s:%s:%s:%s:%s:%s"
                 .formatted(
                         stage,
                         URLEncoder.encode(sourceClusterId, UTF_8),
@@ -171,6 +191,7 @@ public record TopicMirror(
                         maxMessageBytes,
                         producerShift,
                         firstEpoch,
+                        createdMs,
                         caughtUpMs,
                         haltReason);
     }

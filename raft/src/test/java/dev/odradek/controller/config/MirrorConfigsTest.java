@@ -82,7 +82,8 @@ class MirrorConfigsTest {
         assertThat(alter(SET, CONFIG, halted)).isEqualTo(NONE);
         assertThat(TopicMirror.of(cluster.image(), "t")).isEqualTo(halted);
         assertThat(alter(SET, CONFIG, MIRROR)).isEqualTo(INVALID_CONFIG);
-        assertThat(alter(SET, CONFIG, MIRROR.closing())).isEqualTo(NONE);
+        assertThat(alter(SET, CONFIG, MIRROR.closing())).isEqualTo(INVALID_CONFIG);
+        assertThat(alter(SET, CONFIG, halted.closing())).isEqualTo(NONE);
         assertThat(alter(SET, CONFIG, halted)).isEqualTo(INVALID_CONFIG);
     }
 

@@ -1,6 +1,7 @@
 package dev.odradek.broker.mirror;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
@@ -13,6 +14,7 @@ import dev.odradek.broker.mirror.topics.TopicFollower;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.TopicPartition;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +41,7 @@ final class FinalCopy {
     private Map<String, TopicMirror> mirrors = Map.of();
     private GroupRound last = new GroupRound(Map.of(), Map.of());
     private long quietSinceMs;
+    private List<String> trimmed = List.of();
 
     FinalCopy(
             RemoteCluster source,
@@ -66,6 +69,8 @@ final class FinalCopy {
                 .thenCompose(_ -> last.requireStable(source))
                 .thenCompose(_ -> requireCopied())
                 .thenCompose(_ -> last.requireStable(target))
+                .thenCompose(_ -> requireSkippedNotShorter())
+                .thenCompose(_ -> compareStarts())
                 .thenCompose(_ -> last.commit(target))
                 .thenAccept(FinalCopy::requireNone)
                 .thenApply(_ -> mirrors);
@@ -73,6 +78,7 @@ final class FinalCopy {
 
     /// Closes the mirrors, and compares them with the source while they are still read-only.
     CompletableFuture<?> close(Map<String, TopicMirror> remaining) {
+        remaining.forEach(this::requireIntact);
         return new StopAttempt(target, remaining)
                 .close()
                 .thenCompose(ends ->
@@ -94,6 +100,62 @@ final class FinalCopy {
                                 difference(round) + ", and the target lacks that change", true);
                     }
                 });
+    }
+
+    /// Returns the possible differences that do not prevent the stop.
+    List<String> warnings() {
+        return Stream.concat(
+                        topics.skipped().stream()
+                                .map(name ->
+                                        Mirror.skipped(name) + ". Its records were not verified"),
+                        trimmed.stream())
+                .toList();
+    }
+
+    /// An earlier stop may have made a topic writable, and then failed or missed its last check.
+    private CompletableFuture<?> requireSkippedNotShorter() {
+        return ahead(LogOffset.END, topics.skipped(), source, target)
+                .thenAccept(longer -> {
+                    if (!longer.isEmpty()) {
+                        throw new MirrorException(
+                                "%s is already writable, but lacks records that the source has. Copy them yourself, or exclude the topic from --topics"
+                                        .formatted(longer.getFirst()),
+                                true);
+                    }
+                });
+    }
+
+    private CompletableFuture<?> compareStarts() {
+        return ahead(LogOffset.START, mirrors.keySet(), target, source)
+                .thenAccept(later ->
+                        trimmed =
+                                later.stream()
+                                        .map(partition ->
+                                                partition
+                                                        + " starts later on the target: its oldest records remain only on the source")
+                                        .toList());
+    }
+
+    /// Returns the partitions whose offset is higher in `first`, which is also read first.
+    private static CompletableFuture<List<TopicPartition>> ahead(
+            LogOffset offset, Collection<String> names, RemoteCluster first, RemoteCluster second) {
+        return read(offset, names, first)
+                .thenCompose(high ->
+                        read(offset, names, second)
+                                .thenApply(low ->
+                                        high.entrySet().stream()
+                                                .filter(each ->
+                                                        each.getValue()
+                                                                > low.getOrDefault(
+                                                                        each.getKey(), 0L))
+                                                .map(Map.Entry::getKey)
+                                                .toList()));
+    }
+
+    private static CompletableFuture<Map<TopicPartition, Long>> read(
+            LogOffset offset, Collection<String> names, RemoteCluster cluster) {
+        return offset.read(cluster, cluster.view().partitions(names))
+                .thenApply(read -> read.orThrow("read the " + cluster + "'s offsets of"));
     }
 
     private void requireIntact(String name, TopicMirror mirror) {

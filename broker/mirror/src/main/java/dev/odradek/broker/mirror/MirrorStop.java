@@ -75,7 +75,7 @@ public final class MirrorStop {
         var copy = new FinalCopy(source, target, clock, topics, groups);
         return step("No mirror was stopped", () -> copy.catchUp().thenAccept(this::choose))
                 .whenComplete((_, _) -> topics.close())
-                .thenRun(() -> topics.skipped().forEach(name -> warnings.add(Mirror.skipped(name))))
+                .thenRun(() -> warnings.addAll(copy.warnings()))
                 .thenCompose(_ ->
                         step(
                                 "The mirrors are still read-only, and may no longer be copied",
@@ -95,16 +95,20 @@ public final class MirrorStop {
         chosen.putAll(mirrors);
     }
 
-    /// Returns the chosen topics that are still the same mirrors.
+    /// Returns the latest states of the chosen mirrors that are not stopped yet. A mirror that was
+    /// replaced keeps its old state, which the controller rejects.
     private CompletableFuture<Map<String, TopicMirror>> remaining() {
         return target.refresh()
                 .thenCompose(_ -> TopicConfigs.read(target, chosen.keySet()))
                 .thenApply(read -> {
                     var configs = read.orThrow("read the target's configs of topic");
-                    var remaining = new TreeMap<>(chosen);
-                    remaining
-                            .keySet()
-                            .removeIf(name -> requireNonNull(configs.get(name)).mirror() == null);
+                    var remaining = new TreeMap<String, TopicMirror>();
+                    chosen.forEach((name, old) -> {
+                        if (requireNonNull(configs.get(name)).mirror()
+                                instanceof TopicMirror latest) {
+                            remaining.put(name, old.mayBecome(latest) ? latest : old);
+                        }
+                    });
                     return remaining;
                 });
     }

@@ -20,7 +20,7 @@ class MirrorGroupsTest extends TwoClusters {
         assertThat(target.group("g")).containsEntry("orders", copied(4));
         target.group("g").put("orders", consumed(9));
         run();
-        stopAsPlanned();
+
         assertThat(target.group("g")).containsEntry("orders", consumed(9));
     }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.mirror.topics.OpenTransaction;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.message.DescribeProducersRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,39 @@ class MirrorStopTest extends TwoClusters {
     }
 
     @Test
+    void aPlannedStopRejectsAGroupThatConsumedAheadOnTheTarget() {
+        source.group("g").put("orders", consumed(4));
+        run();
+        target.group("g").put("orders", consumed(9));
+        assertFails("would skip records. Reset it", Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopWarnsOfRecordsDeletedOnlyOnTheTarget() {
+        orders.start = 2;
+        run();
+        target.topic("orders").start = 5;
+        assertThat(stopAsPlanned().warnings())
+                .singleElement()
+                .asString()
+                .contains("orders-0 starts later");
+    }
+
+    @Test
+    void aPlannedStopKeepsAConcurrentHalt() {
+        run().close();
+        String halted = state("orders").halted("a gap").toString();
+        target.accepts =
+                request -> {
+                    if (request instanceof IncrementalAlterConfigsRequest) {
+                        target.topic("orders").configs.put(TopicMirror.CONFIG, halted);
+                    }
+                    return true;
+                };
+        assertFails("may no longer be copied. Mirror orders has halted: a gap", Stage.HALTED);
+    }
+
+    @Test
     void aWriteWhileClosingLeavesTheMirrorReadOnly() {
         run();
         source.accepts =
@@ -90,6 +125,8 @@ class MirrorStopTest extends TwoClusters {
                 };
         assertThatThrownBy(this::stopAsPlanned)
                 .hasMessageContainingAll("writable, but may be incomplete", "orders-0");
+        assertThatThrownBy(this::stopAsPlanned)
+                .hasMessageContaining("orders-0 is already writable, but lacks records");
     }
 
     @Test
@@ -100,6 +137,7 @@ class MirrorStopTest extends TwoClusters {
         target.accepts = _ -> true;
         assertThat(stopAsPlanned().topics()).containsExactly("orders");
         assertThat(stopAsPlanned().topics()).isEmpty();
+        assertThat(stopAsPlanned().warnings()).singleElement().asString().contains("not verified");
     }
 
     @Test

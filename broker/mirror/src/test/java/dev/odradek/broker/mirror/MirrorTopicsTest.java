@@ -1,6 +1,7 @@
 package dev.odradek.broker.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.ApiKey;
@@ -105,19 +106,38 @@ class MirrorTopicsTest extends TwoClusters {
     void haltsIfTheSourceTopicWasDeleted() {
         run();
         source.topics.clear();
-        settle();
+        loop.runFor(40_000);
         assertThat(state("orders").haltReason()).contains("deleted");
     }
 
     @Test
-    void haltsOnlyNamesakesIfTheSourceIsAnotherCluster() {
-        source.create("bills", 1);
+    void doesNotHaltForAWrongSource() {
         run().close();
         source.id = "other";
-        source.topics.remove("bills");
+        assertThat(run().obstacles()).anyMatch(line -> line.contains("source is cluster other"));
+        assertThatThrownBy(this::stopAsPlanned).hasMessageContaining("Correct --source");
+        assertThat(state("orders").stage()).isEqualTo(Stage.COPYING);
+    }
+
+    @Test
+    void doesNotHaltWhileARestartedSourceKnowsNoTopics() {
         run();
-        assertThat(state("orders").haltReason()).contains("cluster other");
-        assertThat(state("bills").stage()).isEqualTo(Stage.COPYING);
+        source.topics.clear();
+        settle();
+        source.accepts = _ -> false;
+        loop.runFor(60_000);
+        source.accepts = _ -> true;
+        settle();
+        source.topics.put("orders", orders);
+        loop.runFor(60_000);
+        assertThat(state("orders").stage()).isEqualTo(Stage.COPYING);
+    }
+
+    @Test
+    void storesTheCreationTime() {
+        long beforeMs = loop.wallMs();
+        run();
+        assertThat(state("orders").createdMs()).isBetween(beforeMs, loop.wallMs());
     }
 
     @Test

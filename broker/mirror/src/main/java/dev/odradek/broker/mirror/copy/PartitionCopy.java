@@ -22,8 +22,6 @@ import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The state machine of one partition. It verifies the copy against the source, and then fetches
 /// and writes at the same time.
@@ -35,7 +33,6 @@ final class PartitionCopy {
     /// A deposed leader also looks too short, until the metadata names its successor.
     static final long SHORT_SOURCE_GRACE_MS = 30_000;
 
-    private static final Logger log = LoggerFactory.getLogger(PartitionCopy.class);
     private static final long PROBE_INTERVAL_MS = 10_000;
     private static final long TRIM_INTERVAL_MS = 1_000;
     private static final int EMPTY_FETCHES_FOR_GAP = 3;
@@ -63,6 +60,9 @@ final class PartitionCopy {
     private long shortSinceMs = NEVER;
     private boolean isVerified;
 
+    /// The end of a suspected gap, whose last offset is fetched next, or -1.
+    private long gapEnd = -1;
+
     // The source's last leader epoch that is known to be in the copy, and how far it is copied.
     private int copiedEpoch = -1;
     private long copiedEpochEnd;
@@ -85,10 +85,7 @@ final class PartitionCopy {
         this.id = id;
         this.topic = topic;
         this.clock = clock;
-        this.beganMs =
-                topic.mirror().caughtUpMs() == TopicMirror.NEVER
-                        ? clock.wallMs()
-                        : TopicMirror.NEVER;
+        this.beganMs = topic.mirror().createdMs();
     }
 
     /// Returns false if `next` is another mirror with the same name.
@@ -243,18 +240,12 @@ final class PartitionCopy {
                     copiedEpoch >= 0 && copiedEpochEnd <= end()
                             ? Call.CHECK_EPOCH
                             : stepAfterEpoch();
-        } else if (hasRecords()) {
+        } else if (hasBegun()) {
             halt(
                     "offsets %s to %s were deleted on the source before they were copied"
                             .formatted(end(), sourceStart - 1));
         } else {
-            if (end() > 0) {
-                log.warn(
-                        "The source deleted offsets {} to {} of {} before they were copied. The copy has no records, so it continues after them",
-                        end(),
-                        sourceStart - 1,
-                        id);
-            }
+
             step = Call.FETCH;
         }
     }
@@ -305,6 +296,12 @@ final class PartitionCopy {
             obstacle = notCommitted();
             return;
         }
+        if (gapEnd >= 0 && fetched.records().isReadable()) {
+            retry(
+                    "The source returns no records for offset %s, but has later ones"
+                            .formatted(fetchOffset));
+            return;
+        }
         CopiedBatches batches = rewrite(fetched.records(), fetchOffset);
         if (batches == null) {
             batches = trailingGap(fetched);
@@ -320,6 +317,7 @@ final class PartitionCopy {
         if (batches != null) {
             unwritten.add(batches);
             fetchOffset = batches.end();
+            gapEnd = -1;
             emptyFetches = 0;
         }
         isVerified = true;
@@ -333,16 +331,22 @@ final class PartitionCopy {
 
     /// Returns an empty batch if the source ends with offsets that have no records.
     private @Nullable CopiedBatches trailingGap(Fetched fetched) {
+        if (gapEnd >= 0) {
+            return fetched.isFirst() && fetched.highWatermark() >= gapEnd
+                    ? CopiedBatches.gapUntil(gapEnd)
+                    : null;
+        }
         if (fetched.highWatermark() == fetchOffset) {
             return unwritten.isEmpty() && end() < fetchOffset
                     ? CopiedBatches.gapUntil(fetchOffset)
                     : null;
         }
         // Only the high watermark of an earlier response is sure to be older than this read.
-        long gapEnd = Math.min(sourceEnd, fetched.highWatermark());
-        return isVerified && gapEnd > fetchOffset && confirmsGap(fetched)
-                ? CopiedBatches.gapUntil(gapEnd)
-                : null;
+        long committed = Math.min(sourceEnd, fetched.highWatermark());
+        if (isVerified && committed > fetchOffset && confirmsGap(fetched)) {
+            gapEnd = committed;
+        }
+        return null;
     }
 
     /// Counts a response without a batch below the high watermark, and returns whether compaction
@@ -433,6 +437,7 @@ final class PartitionCopy {
         inFlight.clear();
         unwritten.clear();
         isVerified = false;
+        gapEnd = -1;
         emptyFetches = 0;
         step = Call.READ_START;
     }
@@ -442,7 +447,7 @@ final class PartitionCopy {
         return switch (call) {
             case READ_TAIL, COMPARE -> end() - 1;
             case TRIM -> sourceStart;
-            default -> fetchOffset;
+            default -> gapEnd >= 0 ? gapEnd - 1 : fetchOffset;
         };
     }
 
@@ -468,6 +473,10 @@ final class PartitionCopy {
 
     private long end() {
         return position.endOffset();
+    }
+
+    private boolean hasBegun() {
+        return end() > 0;
     }
 
     private boolean hasRecords() {

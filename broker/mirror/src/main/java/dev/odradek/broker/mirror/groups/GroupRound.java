@@ -108,13 +108,10 @@ public record GroupRound(
                                 + partition
                                 + ". Reset it, or exclude the group from --groups");
             } else if (wanted.offset() < known.offset()) {
-                if (!hasMoved) {
-                    problems.put(
-                            group,
-                            "It is ahead on the target in "
-                                    + partition
-                                    + ". Reset it there, or exclude the group from --groups");
-                }
+                problems.put(
+                        group,
+                        "It is ahead on the target in %s (offset %s, source %s), and would skip records. Reset it there with kafka-consumer-groups.sh, or exclude it from --groups if it has moved"
+                                .formatted(partition, known.offset(), wanted.offset()));
             } else if (wanted.offset() > known.offset()
                     || (!hasMoved && !wanted.metadata().equals(known.metadata()))) {
                 topics.computeIfAbsent(

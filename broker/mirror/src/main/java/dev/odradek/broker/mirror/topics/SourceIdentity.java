@@ -26,12 +26,7 @@ final class SourceIdentity {
             ClusterView source, String name, TopicMirror mirror, int partitions) {
         ClusterView.Topic topic = source.topics().get(name);
         Uuid copiedId = mirror.sourceTopicId();
-        if (!source.clusterId().equals(mirror.sourceClusterId())) {
-            return "The source is cluster "
-                    + source.clusterId()
-                    + ", not "
-                    + mirror.sourceClusterId();
-        }
+
         if (topic == null) {
             return "The source topic was deleted";
         }
@@ -70,7 +65,10 @@ final class SourceIdentity {
                     requireNonNullElse(topic.name(), ""),
                     (name, mirror) -> {
                         String reason = mismatch(view, name, mirror, target.partitionCount(name));
-                        return reason == null || !isCertain || view.brokers().isEmpty()
+                        return reason == null
+                                        || !isCertain
+                                        || view.brokers().isEmpty()
+                                        || !view.clusterId().equals(mirror.sourceClusterId())
                                 ? null
                                 : mirror.halted(reason);
                     });

@@ -52,17 +52,23 @@ final class TopicChanges {
         this.target = target;
     }
 
-    void create(String name, ClusterView source, TopicConfigs original, RandomGenerator random) {
+    void create(
+            String name,
+            ClusterView source,
+            TopicConfigs original,
+            RandomGenerator random,
+            long nowMs) {
         ClusterView.Topic topic = requireNonNull(source.topics().get(name));
         int epoch =
                 topic.leaders().stream().mapToInt(ClusterView.Leader::epoch).reduce(0, Math::max);
         var mirror =
                 TopicMirror.copying(
-                        source.clusterId(),
-                        topic.id(),
-                        CopiedConfigs.sizeLimit(original),
-                        random.nextLong(TopicMirror.PRODUCER_ID_MIN),
-                        epoch + EPOCH_DISTANCE);
+                                source.clusterId(),
+                                topic.id(),
+                                CopiedConfigs.sizeLimit(original),
+                                random.nextLong(TopicMirror.PRODUCER_ID_MIN),
+                                epoch + EPOCH_DISTANCE)
+                        .created(nowMs);
         var overrides = new TreeMap<>(CopiedConfigs.of(original));
         overrides.put(TopicMirror.CONFIG, mirror.toString());
         overrides.put(TopicMirror.SIZE_LIMIT, "0");

@@ -35,8 +35,12 @@ public final class TopicFollower implements AutoCloseable {
     private static final long CAUGHT_UP_PERIOD_MS = 60_000;
     private static final long CAUGHT_UP_PERIOD_MIN_MS = 5_000;
 
+    /// The brokers of a ZooKeeper cluster briefly know no topics after they restart.
+    private static final long MISSING_TOPIC_GRACE_MS = 30_000;
+
     private final RemoteCluster source;
     private final RemoteCluster target;
+    private final Clock clock;
     private final Pattern pattern;
     private final @Nullable RandomGenerator random;
     private final RecordCopier copier;
@@ -44,6 +48,9 @@ public final class TopicFollower implements AutoCloseable {
 
     /// Halts that the target does not report yet.
     private final Map<String, TopicMirror> halts = new TreeMap<>();
+
+    /// Since when every round has confirmed that a source topic is missing.
+    private final Map<String, Long> missingSinceMs = new TreeMap<>();
 
     /// Topics that were seen to stop. They are not created again if they are deleted.
     private final Set<String> stopped = new HashSet<>();
@@ -63,6 +70,7 @@ public final class TopicFollower implements AutoCloseable {
             @Nullable RandomGenerator random) {
         this.source = source;
         this.target = target;
+        this.clock = clock;
         this.pattern = pattern;
         this.random = random;
         this.copier = new RecordCopier(source, target, clock, bytesPerSecond, this::onHalt);
@@ -116,7 +124,12 @@ public final class TopicFollower implements AutoCloseable {
                 .thenAccept(this::onTargetConfigs)
                 .thenCompose(_ -> MirroredTopics.store(target, new TreeMap<>(halts)))
                 .thenCompose(_ -> MirroredTopics.configs(source, pattern))
-                .thenCompose(this::reconcile);
+                .thenCompose(this::reconcile)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        missingSinceMs.clear();
+                    }
+                });
     }
 
     private void onTargetConfigs(Results<String, TopicConfigs> configs) {
@@ -166,7 +179,7 @@ public final class TopicFollower implements AutoCloseable {
                                 + requireNonNullElse(error, "It is new"));
             } else if (!mirrors.containsKey(name)) {
                 if (random != null) {
-                    changes.create(name, view, original, random);
+                    changes.create(name, view, original, random, clock.wallMs());
                 } else {
                     changes.obstacles.put(
                             name,
@@ -174,16 +187,19 @@ public final class TopicFollower implements AutoCloseable {
                 }
             }
         }
-        Set<String> wasCopied = Set.copyOf(copied.keySet());
+
         copied.clear();
         for (var entry : mirrors.entrySet()) {
             String name = entry.getKey();
             TopicMirror mirror = entry.getValue();
             // The pattern may also match mirrors of other clusters, which have their own copiers.
-            boolean isOurs =
-                    mirror.sourceClusterId().equals(view.clusterId())
-                            || view.topics().containsKey(name)
-                            || wasCopied.contains(name);
+            boolean isOurs = mirror.sourceClusterId().equals(view.clusterId());
+            if (!isOurs && view.topics().containsKey(name)) {
+                changes.obstacles.put(
+                        name,
+                        "It mirrors cluster %s, but the source is cluster %s. Correct --source or --topics"
+                                .formatted(mirror.sourceClusterId(), view.clusterId()));
+            }
             if (!isOurs || mirror.stage() == Stage.HALTED) {
                 continue;
             }
@@ -205,7 +221,19 @@ public final class TopicFollower implements AutoCloseable {
         return changes.apply()
                 .whenComplete((_, _) -> lastRound = changes)
                 .thenCompose(_ -> SourceIdentity.confirm(source, suspects, target.view()))
-                .thenAccept(confirmed -> confirmed.forEach(this::halt));
+                .thenAccept(this::onMismatches);
+    }
+
+    private void onMismatches(Map<String, TopicMirror> confirmed) {
+        long nowMs = clock.monotonicMs();
+        missingSinceMs.keySet().retainAll(confirmed.keySet());
+        confirmed.forEach((name, halted) -> {
+            if (source.view().topics().containsKey(name)
+                    || nowMs - missingSinceMs.computeIfAbsent(name, _ -> nowMs)
+                            >= MISSING_TOPIC_GRACE_MS) {
+                halt(name, halted);
+            }
+        });
     }
 
     private TopicMirror followState(

@@ -21,6 +21,7 @@ import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreatePartitionsRequest;
 import dev.odradek.wire.message.CreatePartitionsResponse;
@@ -81,6 +82,8 @@ import dev.odradek.wire.message.ProduceResponse;
 import dev.odradek.wire.message.ProduceResponse.PartitionProduceResponse;
 import dev.odradek.wire.message.ProduceResponse.TopicProduceResponse;
 import dev.odradek.wire.message.WriteTxnMarkersRequest;
+import dev.odradek.wire.record.RecordBatchBuilder;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -94,8 +97,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster whose partitions have offsets but no records, for tests of topics, groups and stops.
-/// The source has the request versions of Kafka 2.1, except for Metadata.
+/// A cluster whose partitions store only their offsets, for tests of topics, groups and stops. The
+/// source has the request versions of Kafka 2.1, except for Metadata.
 public final class ModelCluster {
     private static final Map<ApiKey, Integer> KAFKA_2_1 =
             Map.of(
@@ -116,6 +119,7 @@ public final class ModelCluster {
         public final Map<String, String> configs = new TreeMap<>();
         public Uuid id = Uuid.ZERO;
         public int partitions = 1;
+        public long start;
         public long end;
 
         /// The first offset of an open transaction, or -1.
@@ -157,6 +161,7 @@ public final class ModelCluster {
     public Topic create(String name, long end) {
         var topic = new Topic();
         topic.id = new Uuid(0, ++lastTopicId);
+        topic.start = end;
         topic.end = end;
         topics.put(name, topic);
         return topic;
@@ -327,7 +332,11 @@ public final class ModelCluster {
 
     private ListOffsetsTopicResponse listOffsets(ListOffsetsTopic asked, boolean isStable) {
         Topic topic = topics.getOrDefault(asked.name(), new Topic());
-        long offset = isStable && topic.openFrom >= 0 ? topic.openFrom : topic.end;
+        long end = isStable && topic.openFrom >= 0 ? topic.openFrom : topic.end;
+        long offset =
+                asked.partitions().getFirst().timestamp() == -2
+                        ? Math.min(topic.start, topic.end)
+                        : end;
         return new ListOffsetsTopicResponse()
                 .name(asked.name())
                 .partitions(
@@ -346,17 +355,37 @@ public final class ModelCluster {
                         .topicId(asked.topicId());
         for (var each : asked.partitions()) {
             long end = each.partition() == 0 ? topic(asked.topic(), asked.topicId()).end : 0;
+            long start =
+                    isSource ? Math.min(topic(asked.topic(), asked.topicId()).start, end) : end;
+            boolean hasRecord = start <= each.fetchOffset() && each.fetchOffset() < end;
             ErrorCode error =
-                    each.fetchOffset() == end ? ErrorCode.NONE : ErrorCode.OFFSET_OUT_OF_RANGE;
+                    hasRecord || each.fetchOffset() == end
+                            ? ErrorCode.NONE
+                            : ErrorCode.OFFSET_OUT_OF_RANGE;
             response.partitions()
                     .add(
                             new FetchResponse.PartitionData()
                                     .partitionIndex(each.partition())
                                     .errorCode(error.code())
-                                    .logStartOffset(end)
+                                    .records(
+                                            new BufferedRecords(
+                                                    hasRecord
+                                                            ? batchAt(each.fetchOffset())
+                                                            : Unpooled.EMPTY_BUFFER))
+                                    .logStartOffset(start)
                                     .highWatermark(end));
         }
         return response;
+    }
+
+    private static ByteBuf batchAt(long offset) {
+        ByteBuf bytes = Unpooled.buffer();
+        try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
+            batch.baseOffset(offset).leaderEpoch(-1);
+            batch.append(1_000, null, new byte[1]);
+            batch.finish();
+        }
+        return bytes;
     }
 
     private TopicProduceResponse produce(TopicProduceData data) {

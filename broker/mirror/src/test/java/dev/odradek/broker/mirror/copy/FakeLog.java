@@ -23,6 +23,9 @@ final class FakeLog {
     long end;
     long highWatermarkMax = Long.MAX_VALUE;
 
+    /// Reads below this offset return nothing, as from unavailable remote storage.
+    long readableFrom;
+
     /// Appends one batch.
     FakeLog append(String... values) {
         ByteBuf bytes = Unpooled.buffer();
@@ -69,7 +72,9 @@ final class FakeLog {
     ByteBuf read(long offset, int bytesMax, boolean atLeastOne) {
         ByteBuf out = Unpooled.buffer(0);
         for (RecordBatchView batch : batches) {
-            if (batch.lastOffset() >= offset && batch.lastOffset() < highWatermark()) {
+            if (offset >= readableFrom
+                    && batch.lastOffset() >= offset
+                    && batch.lastOffset() < highWatermark()) {
                 if (out.readableBytes() + batch.sizeBytes() > bytesMax
                         && (out.isReadable() || !atLeastOne)) {
                     break;

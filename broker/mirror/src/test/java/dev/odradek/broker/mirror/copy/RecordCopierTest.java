@@ -29,7 +29,9 @@ class RecordCopierTest {
     private final FakeLog original = source.log(0);
     private final FakeLog copy = target.log(0);
     private final List<String> halts = new ArrayList<>();
-    private TopicMirror mirror = TopicMirror.copying(FakeBrokers.CLUSTER_ID, Uuid.ZERO, -1, 42, 0);
+    private TopicMirror mirror =
+            TopicMirror.copying(FakeBrokers.CLUSTER_ID, Uuid.ZERO, -1, 42, 0)
+                    .created(clock.wallMs());
     private long tombstoneRetentionMs = -1;
     private long bytesPerSecond;
 
@@ -102,6 +104,16 @@ class RecordCopierTest {
     }
 
     @Test
+    void haltsWhenRecordsExpireAfterTheCopyWasTrimmedEmpty() {
+        original.append("a");
+        RecordCopier copier = start();
+        original.start = 1;
+        assertComplete(copier);
+        original.append("b").append("c").start = 2;
+        assertHalts("offsets 1 to 1 were deleted");
+    }
+
+    @Test
     void haltsWhenTheSourceLacksOnlyTheLastRecord() {
         original.append("a").append("b");
         start().close();
@@ -152,6 +164,17 @@ class RecordCopierTest {
     }
 
     @Test
+    void haltsAfterALongPauseDuringTheFirstCopy() {
+        tombstoneRetentionMs = 20_000;
+        original.append("a");
+        start().close();
+        tasks.runForMs(2 * tombstoneRetentionMs);
+        original.append("tombstone").append("c").batches.remove(1);
+        start();
+        assertHalts("tombstones may be missing", "0=a");
+    }
+
+    @Test
     void copiesGapsInsideAndAtTheEnd() {
         tombstoneRetentionMs = 60_000;
         original.append("a").end = 1L << 33;
@@ -165,6 +188,17 @@ class RecordCopierTest {
         original.append("a").end = 5;
         assertThat(progress(start()).obstacle()).contains("no records for offset 1");
         assertThat(copy.end).isEqualTo(1);
+    }
+
+    @Test
+    void takesNoEmptyResponseForAGapBeforeReadableRecords() {
+        tombstoneRetentionMs = 60_000;
+        original.append("a").append("b").readableFrom = 1;
+        RecordCopier copier = start();
+        assertThat(copy.end).isZero();
+        assertThat(progress(copier).obstacle()).contains("no records for offset 0");
+        original.readableFrom = 0;
+        assertComplete(copier);
     }
 
     @Test
