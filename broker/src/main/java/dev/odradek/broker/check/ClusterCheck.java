@@ -10,7 +10,6 @@ import dev.odradek.broker.plugin.ClusterClient;
 import dev.odradek.broker.plugin.ClusterClient.RequestFailedException;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
-import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.VersionRange;
 import java.util.List;
 import java.util.Map;
@@ -150,27 +149,6 @@ final class ClusterCheck {
         }
         fact("Partitions with a replica on this broker: " + hosted.size());
         StopCheck.checkPartitions(config.nodeId(), hosted, settings, findings);
-        checkMirrors(settings);
-    }
-
-    /// Finds mirrors by their size limit, because a Kafka broker may not return their own config.
-    private void checkMirrors(Map<String, Map<String, String>> settings) {
-        List<String> mirrors =
-                settings.entrySet().stream()
-                        .filter(topic -> "0".equals(topic.getValue().get(TopicMirror.SIZE_LIMIT)))
-                        .map(Map.Entry::getKey)
-                        .toList();
-        if (mirrors.isEmpty()) {
-            return;
-        }
-        List<Integer> kafka =
-                client.cluster().nodes().stream().filter(client::runsKafka).sorted().toList();
-        if (!kafka.isEmpty()) {
-            findings.warning(
-                    Area.CLUSTER,
-                    "Brokers %s run Apache Kafka, and these topics have max.message.bytes=0, as mirrors do: %s. A Kafka leader accepts no copied records, and a Kafka controller cannot stop a mirror; replace all Kafka nodes"
-                            .formatted(kafka, StopCheck.abbreviated(mirrors)));
-        }
     }
 
     private void attempt(String subject, Runnable check) {

@@ -170,8 +170,13 @@ public final class NodeCheck {
         if (image == null || result == null || result.failure() != null) {
             findings.unchecked(
                     Area.CLUSTER, "Joining the cluster, because the node does not start");
-        } else if (!result.started()) {
-            checkJoining(start.config(), directories, result.voters(), image, host);
+        } else {
+            if (!result.started()) {
+                checkJoining(start.config(), directories, result.voters(), image, host);
+            }
+            if (config.isBroker() && !MirrorSupportCheck.mirrors(image).isEmpty()) {
+                checkMirrorSupport(start.config(), directories.requireClusterId(), image);
+            }
         }
         checkCluster(config, directories.clusterId(), host);
     }
@@ -250,6 +255,14 @@ public final class NodeCheck {
                     "Stored in the cluster: " + dynamic.redact(e.line()));
         }
         return dynamic;
+    }
+
+    private void checkMirrorSupport(BrokerConfig config, String clusterId, ClusterImage image) {
+        try (PeerProbe probe = rehearsal.openProbe(config, clusterId, plugins)) {
+            MirrorSupportCheck.of(image, probe, config.listeners().interBroker()).run(findings);
+        } catch (BindFailedException | InvalidSettingException e) {
+            findings.problem(Area.NETWORK, e);
+        }
     }
 
     private void checkCluster(BrokerConfig config, @Nullable String clusterId, HostProcesses host) {

@@ -75,11 +75,6 @@ class ClusterCheckTest {
         }
 
         @Override
-        public boolean runsKafka(int node) {
-            return node == 3;
-        }
-
-        @Override
         public boolean hasMembers(String group) {
             throw new UnsupportedOperationException();
         }
@@ -185,12 +180,5 @@ class ClusterCheckTest {
     void allowsStoppingReplicaThatIsOutOfSync() {
         cluster.partition = new Partition("orders", 0, 2, Set.of(1, 2, 3), Set.of(2));
         assertThat(check("ours").status()).isEqualTo(Report.PASSED);
-    }
-
-    @Test
-    void warnsOfKafkaBrokersOnlyBesideMirror() {
-        assertThat(check("ours").text()).doesNotContain("run Apache Kafka");
-        cluster.topicSettings = Map.of("max.message.bytes", "0");
-        assertThat(check("ours").text()).contains("Brokers [3] run Apache Kafka");
     }
 }

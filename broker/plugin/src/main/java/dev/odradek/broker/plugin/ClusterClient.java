@@ -63,9 +63,6 @@ public interface ClusterClient extends AutoCloseable {
 
     StoredSettings storedSettings(int node);
 
-    /// Whether a node runs Apache Kafka, judging by the settings that it knows.
-    boolean runsKafka(int node);
-
     /// Whether a classic group of any protocol exists and has members.
     boolean hasMembers(String group);
 

@@ -177,23 +177,11 @@ sealed class KafkaClusterClient implements ClusterClient permits KafkaRestoreCli
     }
 
     @Override
-    public boolean runsKafka(int node) {
-        return nodeConfig(node).entries().stream()
-                .noneMatch(entry ->
-                        entry.isDefault()
-                                && entry.value() != null
-                                && entry.name().startsWith("odradek."));
-    }
-
-    private Config nodeConfig(int node) {
-        var resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(node));
-        return Objects.requireNonNull(
-                get(admin.describeConfigs(List.of(resource)).all()).get(resource));
-    }
-
-    @Override
     public StoredSettings storedSettings(int node) {
-        Config config = nodeConfig(node);
+        var resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(node));
+        Config config =
+                Objects.requireNonNull(
+                        get(admin.describeConfigs(List.of(resource)).all()).get(resource));
         return new StoredSettings(
                 values(config, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG::equals),
                 values(config, ConfigSource.DYNAMIC_BROKER_CONFIG::equals));
