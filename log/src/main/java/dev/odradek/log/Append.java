@@ -20,6 +20,7 @@ final class Append {
     private long maxTimestampMs = BatchLayout.NO_TIMESTAMP;
     private long logAppendTimeMs = BatchLayout.NO_TIMESTAMP;
     private boolean hasProducers;
+    private boolean hasGaps;
 
     Append(ByteBuf records, AppendOrigin origin) {
         this.records = records;
@@ -72,6 +73,9 @@ final class Append {
                         "the batch at offset " + batch.baseOffset() + " ends before it begins");
                 return;
             }
+            hasGaps |=
+                    batch.magic() == BatchLayout.MAGIC
+                            && batch.recordCount() < batch.lastOffset() - previous;
             track(batch);
         }
         if (scanner.end() == BatchScanner.End.MALFORMED) {
@@ -81,6 +85,11 @@ final class Append {
                     records.slice(
                             records.readerIndex(), scanner.position() - records.readerIndex());
         }
+    }
+
+    /// Whether [#acceptOffsets] has found offsets without a record.
+    boolean hasGaps() {
+        return hasGaps;
     }
 
     /// Verifies the CRC of each batch.

@@ -75,6 +75,9 @@ final class LogAppender {
         }
         tornTail.checkAppendable();
         state.changeEpochs(append::assignTo);
+        if (append.hasGaps()) {
+            flush.onGap(append.lastOffset());
+        }
         Segment segment = segmentFor(append);
         write(segment, append, update == null ? 0 : update.abortedCount());
         try {

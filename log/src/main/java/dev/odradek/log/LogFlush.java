@@ -64,6 +64,8 @@ final class LogFlush {
     // create another segment with the same name.
     private volatile long newestDurableName = NO_NAME;
     private volatile int truncationsAtDurableName;
+    // The last offset of the latest append with a gap, or -1. Changed under the lock.
+    private long gapOffset = -1;
     // Whether the partition directory, its `partition.metadata` and their directory entries are
     // durable. Until then, no other flushed data is usable.
     private volatile boolean directoryDurable;
@@ -417,6 +419,11 @@ final class LogFlush {
         }
     }
 
+    /// Notes an append with offsets that have no record. The caller holds the log's lock.
+    void onGap(long lastOffset) {
+        gapOffset = lastOffset;
+    }
+
     /// Makes durable what recovery needs to know of the active segment, before the next one is
     /// created. The caller holds the log's lock.
     void beforeRoll() throws IOException {
@@ -448,9 +455,12 @@ final class LogFlush {
 
     /// Syncs the records and the name of a compacted log's active segment before the next one is
     /// created. A power failure could otherwise leave a gap between them, which recovery would take
-    /// for compaction.
+    /// for compaction. So it would after any gap in the segments that it scans, as in a mirror.
     private void secureCompactedSegment() throws IOException {
-        if (state.config.compaction().enabled() && recoveryPoint < state.end.offset()) {
+        boolean looksCompacted =
+                state.config.compaction().enabled()
+                        || gapOffset >= rollMarker.baseOffsetAt(checkpointOffset);
+        if (looksCompacted && recoveryPoint < state.end.offset()) {
             try {
                 LoopGuard.allowingForce(state.end.segment()::forceRecords);
             } catch (IOException e) {

@@ -55,7 +55,7 @@ final class RollMarker {
         }
     }
 
-    private long baseOffsetAt(long offset) {
+    long baseOffsetAt(long offset) {
         return state.segments.get(Math.max(0, state.segments.floor(offset))).baseOffset();
     }
 }

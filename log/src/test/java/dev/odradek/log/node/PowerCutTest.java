@@ -1,6 +1,7 @@
 package dev.odradek.log.node;
 
 import static dev.odradek.log.Batches.batch;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +21,13 @@ import dev.odradek.sim.DiskError;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.RecordBatchBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -225,6 +232,31 @@ final class PowerCutTest {
 
         assertThat(log.logEndOffset()).isEqualTo(12);
         assertThat(TestNode.values(log)).hasSize(12);
+    }
+
+    /// A mirror has gaps without being compacted, which must not hide one that is a loss.
+    @ParameterizedTest
+    @ValueSource(longs = {5, 1L << 32})
+    void copiedGapDoesNotHideLostRecords(long gap) throws IOException {
+        for (long seed = 1; seed <= 20; seed++) {
+            SimulatedNode node = node(seed);
+            PartitionLog log = create(node);
+            List<String> values = new ArrayList<>();
+            for (int i = 0; i < 12; i++) {
+                values.add("value" + i);
+                ByteBuf bytes = Unpooled.buffer();
+                try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
+                    batch.baseOffset(i == 0 ? 0 : gap + i).leaderEpoch(0);
+                    batch.append(SimClock.WALL_START_MS, null, values.getLast().getBytes(UTF_8));
+                    batch.finish();
+                }
+                log.appendAsFollower(bytes);
+            }
+
+            List<String> kept = TestNode.values(afterPowerCut(node));
+
+            assertThat(kept).as("seed " + seed).isEqualTo(values.subList(0, kept.size()));
+        }
     }
 
     /// Cleaning empties the first segment. When the log is opened, its topic is not yet known to be
