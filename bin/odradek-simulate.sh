@@ -21,6 +21,7 @@
 #   bin/odradek-simulate.sh --compaction FROM COUNT small clusters with a compacted topic
 #   bin/odradek-simulate.sh --registry FROM COUNT   brokers that all write to the schema registry
 #   bin/odradek-simulate.sh --legacy FROM COUNT     old producers and consumers, whose records are converted
+#   bin/odradek-simulate.sh --mirror FROM COUNT     a mirror of another cluster, and its stop
 #   bin/odradek-simulate.sh --losses FROM COUNT     short runs with frequent faults, lost disks and damage
 #   bin/odradek-simulate.sh --damage FROM COUNT     damage to running brokers, which the scrub must find and repair
 #   bin/odradek-simulate.sh --tiering FROM COUNT    small clusters with tiered topics and a faulty object store
@@ -67,7 +68,7 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --all | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --registry | --legacy | --losses | --damage | --tiering | --balancer | --impairments)
+    --all | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --registry | --legacy | --mirror | --losses | --damage | --tiering | --balancer | --impairments)
         SIMULATE_OPTS="-Dpreset=${1#--} ${SIMULATE_OPTS:-}"
         shift
         ;;

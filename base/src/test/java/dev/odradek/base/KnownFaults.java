@@ -736,7 +736,45 @@ final class KnownFaults {
                                     137,
                                     "Kafka and earlier releases of Odradek: a partition replicates one fetch size per round trip",
                                     "PipeliningTest.commitsInOneRoundTrip",
-                                    "PipeliningTest.onePartitionMovesManyFetchSizesPerRoundTrip")));
+                                    "PipeliningTest.onePartitionMovesManyFetchSizesPerRoundTrip")),
+                    section(
+                            "Mirroring",
+                            tested(
+                                    138,
+                                    "Redpanda #31659: a new producer gets the ID of a copied one, and its first writes are dropped",
+                                    "RecordCopierTest.keepsProducerIdsApartWithoutAnAllocator"),
+                            tested(
+                                    139,
+                                    "Redpanda #30785, #30996: the log start overtakes the source's, or never follows it in an idle partition",
+                                    "RecordCopierTest.logStartNeverOvertakesTheSource",
+                                    "RecordCopierTest.logStartOfIdlePartitionFollows"),
+                            tested(
+                                    140,
+                                    "Redpanda #28417: fetch sizes limit one partition to 2 MiB/s",
+                                    "RecordCopierTest.onePartitionCopiesMegabytesPerRoundTrip"),
+                            tested(
+                                    141,
+                                    "Redpanda #30261: a restarted source reports a lower last stable offset",
+                                    "RecordCopierTest.waitsForRestartedSourceWithLowerOffsets"),
+                            tested(
+                                    142,
+                                    "Redpanda Connect #3503: a restart rewinds groups that have moved",
+                                    "MirrorGroupsTest.aRestartDoesNotRewindAGroupThatHasMoved",
+                                    "CommittedOffsetsTest.aLateCommitOfACopierDoesNotRewindTheGroup"),
+                            tested(
+                                    143,
+                                    "KAFKA-12468, KAFKA-12635: group offsets beyond the data, or wrong ones for empty partitions",
+                                    "MirrorGroupsTest.commitsNoOffsetBeyondTheCopiedRecords",
+                                    "MirrorGroupsTest.keepsTheOffsetsOfEmptyPartitions"),
+                            tested(
+                                    144,
+                                    "Kafka pull request 22248: expired records and recreated topics are skipped silently",
+                                    "RecordCopierTest.haltsWhenRecordsExpireBeforeTheyAreCopied",
+                                    "MirrorTopicsTest.haltsIfTheSourceTopicWasRecreated"),
+                            tested(
+                                    145,
+                                    "no known incident: a mirror changes its source or its records, has two writers, or mishandles open transactions at its stop",
+                                    "ClusterSimulationTest.mirrorCopiesRecordsAndOffsets")));
 
     private KnownFaults() {}
 

@@ -347,6 +347,18 @@ public enum Exemption {
             "A snapshot has no history"),
 
     // The schema registry
+    MIRROR_LOST_RECORDS(
+            "MirrorMatchesSource, NoSilentGap, OneWriter, ProducerIdsApart, OffsetsBehindData, PlannedStopLosesNothing, StopEndsTransactions, MirrorHaltsOnlyWithCause",
+            "a mirror or its group offsets, once the target has lost committed records as permitted",
+            "The source may no longer have them, and nothing is copied after the stop"),
+    SOURCE_LOST_RECORDS(
+            "OffsetsBehindData, PlannedStopLosesNothing",
+            "group offsets that depend on a topic whose source has lost records",
+            "They may be ahead of the data in the source too"),
+    COMPARED_BATCH_GONE(
+            "NoSilentGap",
+            "a source that has changed its history and has no batch where the last copied one was",
+            "A restarted copier has nothing to compare, which the manual states"),
     SCHEMAS_LOST(
             "OneSchemaPerId, SerialHistory, ReadYourWrites, CompactionIsInvisible, ReferencesResolve",
             "the registry, once its topic has lost committed records as permitted",

@@ -52,7 +52,7 @@ record ClientBatch(
         return records(timestampMs, false);
     }
 
-    private BufferedRecords records(long timestampMs, boolean hasKeys) {
+    BufferedRecords records(long timestampMs, boolean hasKeys) {
         ByteBuf bytes = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(bytes, Codec.NONE)) {
             builder.producer(producerId, producerEpoch, sequence)

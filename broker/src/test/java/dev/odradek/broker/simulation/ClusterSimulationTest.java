@@ -46,6 +46,22 @@ class ClusterSimulationTest {
     }
 
     @Test
+    void mirrorCopiesRecordsAndOffsets() {
+        assertReaches(
+                Preset.MIRROR,
+                Trait.MIRROR,
+                MirrorEvent.BATCH_COPIED,
+                MirrorEvent.GROUP_OFFSET_COPIED,
+                MirrorEvent.STOPPED_AS_PLANNED);
+    }
+
+    @Test
+    @Tag("long")
+    void reachesEveryPathOfMirroring() {
+        assertReaches(Preset.MIRROR, Trait.MIRROR, MirrorEvent.values());
+    }
+
+    @Test
     void timesHealthyRequestsDuringSlowdown() {
         assertReaches(Preset.SLOW, Trait.SLOWDOWN, ClientEvent.HEALTHY_REQUEST_TIMED);
     }

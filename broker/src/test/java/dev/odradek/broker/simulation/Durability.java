@@ -190,6 +190,11 @@ final class Durability implements MissingRecords {
         return byName.values().stream().allMatch(each -> each.isRedundant(brokerId));
     }
 
+    /// Returns the newest metadata that any node has had.
+    ClusterImage image() {
+        return image;
+    }
+
     /// Returns the offset of the newest metadata that any node has had.
     long metadataOffset() {
         return image.provenance().offset();

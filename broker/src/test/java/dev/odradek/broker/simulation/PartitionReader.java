@@ -208,7 +208,9 @@ final class PartitionReader {
                 return false;
             }
             ViolationException.check(
-                    batch.baseOffset() <= position || missing.isCompacted(partition),
+                    batch.baseOffset() <= position
+                            || (missing.isCompacted(partition)
+                                    || SourceCluster.hasTopic(partition.topic())),
                     NO_OFFSET_SKIPPED,
                     "%s continues at offset %d instead of %d",
                     partition,

@@ -49,6 +49,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(Preset.COMPACTION, PlantedCompactionBugs.ALL),
                 cluster(Preset.REGISTRY, PlantedRegistryBugs.ALL),
                 cluster(Preset.LEGACY, PlantedLegacyBugs.ALL),
+                cluster(Preset.MIRROR, PlantedMirrorBugs.ALL),
                 cluster(Preset.TIERING, PlantedTierBugs.ALL),
                 cluster(
                         Preset.TIERING,

@@ -67,6 +67,16 @@ enum Preset {
                     entry(Trait.QUOTAS, 15),
                     entry(Trait.SHORT_TIMEOUTS, 80),
                     entry(Trait.ONE_CONTROLLER, 100))),
+    MIRROR(
+            15_000,
+            Map.ofEntries(
+                    entry(Trait.MIRROR, 100),
+                    entry(Trait.COMPACTION, 10),
+                    entry(Trait.ACKS_ONE, 0),
+                    entry(Trait.SHORT_TIMEOUTS, 80),
+                    entry(Trait.ONE_CONTROLLER, 80),
+                    entry(Trait.TOPIC_CHANGES, 30),
+                    entry(Trait.CALM, 20))),
     LOSSES(
             15_000,
             Map.ofEntries(
@@ -125,6 +135,7 @@ enum Preset {
                     entry(Trait.TIERING, 30),
                     entry(Trait.REGISTRY, 25),
                     entry(Trait.LEGACY_CLIENTS, 25),
+                    entry(Trait.MIRROR, 20),
                     entry(Trait.SCRUB, 50),
                     entry(Trait.QUOTAS, 20),
                     entry(Trait.STALE_FOLLOWERS, 25),

@@ -5,6 +5,7 @@ import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
@@ -175,6 +176,8 @@ final class ReplicaContents {
             if (batch.producerId() >= 0
                     && !batch.isControl()
                     && !isInternal
+                    // The source of a mirror may have gaps.
+                    && batch.producerId() < TopicMirror.PRODUCER_ID_MIN
                     && !isCompacted(partition)) {
                 Integer expected =
                         next.put(batch.producerId(), batch.baseSequence() + batch.recordCount());

@@ -166,6 +166,7 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
                 case LEGACY_CLIENTS ->
                         workloads.add(
                                 (cluster, topics) -> new LegacyWorkload(cluster, topics, this));
+                case MIRROR -> workloads.add((cluster, _) -> new MirrorWorkload(cluster));
                 case UPGRADE -> workloads.add(RollingUpgrade.plan(this, setup, random.split()));
                 case TRANSACTIONS ->
                         workloads.add(TransactionWorkload.plan(this, setup, random.split()));

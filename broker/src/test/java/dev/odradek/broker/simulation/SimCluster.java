@@ -118,8 +118,8 @@ final class SimCluster implements AutoCloseable {
         return newClient(VersionCap.STABLE);
     }
 
-    /// Returns a client on a machine of its own. Its timestamps are slightly out of order.
-    ClusterClient newClient(VersionCap cap) {
+    /// Returns a stopped machine that only the faults of the network affect.
+    SimMachine newClientMachine() {
         var machine =
                 new SimMachine(
                         tasks,
@@ -129,9 +129,14 @@ final class SimCluster implements AutoCloseable {
                         MetadataOrder.JOURNALLED);
         clientMachines.add(machine);
         faults.clientMachines(clientMachines);
+        return machine;
+    }
+
+    /// Returns a client on a machine of its own. Its timestamps are slightly out of order.
+    ClusterClient newClient(VersionCap cap) {
         var client =
                 new ClusterClient(
-                        machine,
+                        newClientMachine(),
                         setup.initialBrokerIds().stream().map(ClusterPlan::brokerAddress).toList(),
                         random.split(),
                         cap);

@@ -58,6 +58,7 @@ final class Topics implements Workload {
                                 Trait.TRANSACTIONS,
                                 Trait.BALANCER,
                                 Trait.COMPACTION,
+                                Trait.MIRROR,
                                 Trait.IMPAIRMENT)
                         ? 300
                         : random.nextLong(
@@ -77,7 +78,7 @@ final class Topics implements Workload {
         if (scenario.has(Trait.SLOWDOWN)) {
             return List.of(2 * scenario.layout().brokers() + random.nextInt(2));
         }
-        if (scenario.hasAny(Trait.TIERING, Trait.COMPACTION, Trait.FREQUENT_FAULTS)) {
+        if (scenario.hasAny(Trait.TIERING, Trait.COMPACTION, Trait.MIRROR, Trait.FREQUENT_FAULTS)) {
             return List.of(random.nextInt(1, 3));
         }
         return random.ints(1 + random.nextInt(NAMES.size()), 1, 5).boxed().toList();

@@ -39,6 +39,8 @@ enum Trait {
     UNCLEAN_ELECTIONS(10),
     /// Old clients produce and consume message formats 0 and 1.
     LEGACY_CLIENTS(0),
+    /// The cluster is the target of a mirror.
+    MIRROR(0),
     UPGRADE(0),
     TRANSACTIONS(0),
     GROUPS(0),
@@ -96,8 +98,8 @@ enum Trait {
     Set<Trait> excluded() {
         return switch (this) {
 
-            // Kafka 4 rejects old clients.
-            case UPGRADE -> Set.of(LEGACY_CLIENTS);
+            // Kafka 4 rejects old clients and copy writes.
+            case UPGRADE -> Set.of(LEGACY_CLIENTS, MIRROR);
             // No older release has share.version 2.
             case DEAD_LETTERS -> Set.of(UPGRADE);
             // Its deadlines hold only while nothing else moves replicas or cuts links.
@@ -109,6 +111,7 @@ enum Trait {
                             STALE_FOLLOWERS,
                             UNCLEAN_ELECTIONS,
                             LEGACY_CLIENTS,
+                            MIRROR,
                             UPGRADE,
                             BALANCER,
                             TIERING,
@@ -126,6 +129,7 @@ enum Trait {
                             STALE_FOLLOWERS,
                             UNCLEAN_ELECTIONS,
                             LEGACY_CLIENTS,
+                            MIRROR,
                             UPGRADE,
                             BALANCER,
                             TIERING);
