@@ -167,6 +167,20 @@ scaleDown:
   #   never
   check: auto
 
+mirror:
+  # Runs odradek-mirror.sh, which copies another cluster into this one. See docs/operating/mirroring.md.
+  enabled: false
+  # A Secret with source.properties, target.properties and the files that they name. It is mounted at /etc/odradek/mirror.
+  secretName: ""
+  # Regular expressions that match whole names.
+  topics: ""
+  groups: ".*"
+  # 0 means no limit.
+  bytesPerSecond: 0
+  resources:
+    requests: {cpu: 250m, memory: 256Mi}
+    limits: {memory: 1Gi}
+
 monitoring:
   podMonitor:
     enabled: false

@@ -46,6 +46,12 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: {{ .role }}
 {{- end }}
 
+{{/* With the nodes' name, the copier would match their Service, PodMonitor and NetworkPolicy. */}}
+{{- define "odradek.mirrorSelector" -}}
+app.kubernetes.io/name: odradek-mirror
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
 {{- define "odradek.labels" -}}
 {{ include "odradek.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}

@@ -15,6 +15,12 @@ spec:
       {{- with .Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- if (.Values.mirror).enabled }}
+    - ports: [{port: 9092}]
+      from:
+        - podSelector:
+            matchLabels: {{- include "odradek.mirrorSelector" . | nindent 14 }}
+    {{- end }}
     - ports: [{port: 9404}]
       {{- with .Values.networkPolicy.http }}
       from: {{- toYaml . | nindent 8 }}

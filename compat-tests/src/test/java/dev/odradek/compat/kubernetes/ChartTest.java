@@ -27,6 +27,8 @@ class ChartTest {
     private static final Path VALUES =
             Home.checkout().resolve("compat-tests/src/test/resources/kubernetes");
     private static final String EVERYTHING = "--values=" + VALUES.resolve("everything.yaml");
+    private static final String MIRROR =
+            "--set=mirror.enabled=true,mirror.secretName=clients,mirror.topics=orders.*";
     private static final String STATEFUL_SETS = "--show-only=templates/statefulsets.yaml";
 
     @Test
@@ -79,6 +81,32 @@ class ChartTest {
         assertThat(clusterId("--set=fullnameOverride=other")).isNotEqualTo(id);
         assertThat(clusterId("--set=clusterId=-L6g3nShT-eMCtK--X86sw"))
                 .isEqualTo("-L6g3nShT-eMCtK--X86sw");
+    }
+
+    @Test
+    void mirrorRunsTheCopierWithItsSecret() {
+        assertThat(render()).doesNotContain("kind: Deployment", "odradek-mirror");
+        assertThat(render(MIRROR, "--set=mirror.bytesPerSecond=50000000"))
+                .contains(
+                        "kind: Deployment",
+                        "\"--topics=orders.*\"",
+                        "--rate=50000000",
+                        "secretName: \"clients\"");
+        assertRejected(MIRROR + ",mirror.topics=", "needs mirror.topics");
+        assertRejected(MIRROR + ",mirror.secretName=", "needs mirror.secretName");
+    }
+
+    @Test
+    void mirrorRestartsNoNodeAndMayUseTheClientPort() {
+        assertThat(render(STATEFUL_SETS, MIRROR)).isEqualTo(render(STATEFUL_SETS));
+        assertThat(render("--show-only=templates/networkpolicy.yaml", MIRROR))
+                .containsIgnoringWhitespaces(
+                        "ports: [{port: 9092}] from: - podSelector: matchLabels: app.kubernetes.io/name: odradek-mirror");
+    }
+
+    @Test
+    void mirrorPassesLintWithAllOtherFeatures() {
+        succeeded(helm("lint", "--strict", EVERYTHING, MIRROR));
     }
 
     @Test
