@@ -22,6 +22,9 @@ import java.util.function.Function;
 ///
 /// @param file the client properties, for error messages
 record BlockingCluster(RemoteCluster remote, Path file) {
+    /// On a busy machine, a new JVM can need longer than one request for TLS and SASL.
+    private static final int CONNECT_ATTEMPTS = 3;
+
     /// Starts a call on the event loop, and waits for its result.
     <T> T call(Function<RemoteCluster, CompletableFuture<T>> call) {
         return completedFuture(remote).thenComposeAsync(call, remote.loop()::execute).join();
@@ -33,12 +36,16 @@ record BlockingCluster(RemoteCluster remote, Path file) {
 
     /// Reads the metadata as the first request, whose failure is usually due to the settings.
     ClusterView connect() {
-        try {
-            return call(RemoteCluster::refresh);
-        } catch (CompletionException e) {
-            throw new MirrorException(
-                    "Cannot connect to the %s. %s. Check bootstrap.servers, security.protocol and the credentials in %s"
-                            .formatted(remote, MirrorException.reason(e), file));
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return call(RemoteCluster::refresh);
+            } catch (CompletionException e) {
+                if (attempt == CONNECT_ATTEMPTS) {
+                    throw new MirrorException(
+                            "Cannot connect to the %s. %s. Check bootstrap.servers, security.protocol and the credentials in %s"
+                                    .formatted(remote, MirrorException.reason(e), file));
+                }
+            }
         }
     }
 

@@ -79,6 +79,7 @@ final class MirrorCheck {
                     "No topic of the source matches --topics, or the user may not describe it");
         }
         topics.removeAll(checkNames(topics, from, to));
+        topics.stream().filter(topic -> topic.endsWith("-repartition")).forEach(this::warnOfPurges);
         checkBrokers(source);
         checkBrokers(target);
         checkTargetSoftware(to);
@@ -127,6 +128,12 @@ final class MirrorCheck {
             }
         });
         return taken.keySet();
+    }
+
+    private void warnOfPurges(String topic) {
+        output.warning(
+                "Kafka Streams purges %s within seconds, so its mirror halts if the copy lags, and no group offsets are copied until you delete that mirror"
+                        .formatted(topic));
     }
 
     private void checkBrokers(BlockingCluster cluster) {
