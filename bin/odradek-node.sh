@@ -61,7 +61,7 @@ if [ "$main_class" = kafka.Kafka ]; then
   # shellcheck disable=SC2086 # several options
   if ! odradek_user_sets collector && ! odradek_user_sets g1; then odradek_select_collector $heap; fi
 elif [ "$main_class" = dev.odradek.broker.mirror.cli.MirrorTool ]; then
-  # The copier keeps little on the heap, which grows only on demand.
-  heap="-Xms24m -Xmn8m -Xmx512m"
+  # A survivor space holds all batches in flight. If they were promoted, the heap would grow to its limit before any is freed.
+  heap="-Xms48m -Xmn36m -Xmx256m -XX:SurvivorRatio=1 -XX:TargetSurvivorRatio=100"
 fi
 performance="$collector -XX:+ExitOnOutOfMemoryError -Djava.awt.headless=true"
