@@ -40,6 +40,9 @@ public record TopicMirror(
     /// The lowest producer ID of a copied batch. No cluster issues IDs this high.
     public static final long PRODUCER_ID_MIN = 1L << 62;
 
+    /// The distance between the source's highest leader epoch and the first one of a new mirror.
+    public static final int EPOCH_DISTANCE = 1 << 20;
+
     private static final int FIELDS = 9;
 
     /// The stages in their order. A mirror can skip a stage, but never returns to an earlier one.

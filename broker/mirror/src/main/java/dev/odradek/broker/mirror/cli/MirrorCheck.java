@@ -44,7 +44,6 @@ final class MirrorCheck {
     private static final int METADATA_OPERATIONS_SINCE = 8;
     private static final int UNKNOWN_OPERATIONS = Integer.MIN_VALUE;
     private static final int TOPICS_PER_REQUEST = 50;
-    private static final int EPOCH_DISTANCE = 1 << 20;
 
     private final BlockingCluster source;
     private final BlockingCluster target;
@@ -118,7 +117,8 @@ final class MirrorCheck {
                 fail(
                         "Topic %s in the target is a mirror of another cluster, %s. Check --source"
                                 .formatted(topic, mirror.sourceClusterId()));
-            } else if (to.leader(new TopicPartition(topic, 0)).epoch() >= EPOCH_DISTANCE) {
+            } else if (to.leader(new TopicPartition(topic, 0)).epoch()
+                    >= TopicMirror.EPOCH_DISTANCE) {
                 // Its leader epochs are all that remains of a mirror after the stop.
                 output.warning("Skipping topic " + topic + ", whose mirror was stopped");
             } else {
@@ -209,7 +209,7 @@ final class MirrorCheck {
                         Uuid.ZERO,
                         TopicMirror.DEFAULT_SIZE_LIMIT,
                         0,
-                        EPOCH_DISTANCE);
+                        TopicMirror.EPOCH_DISTANCE);
         var request = new CreateTopicsRequest().validateOnly(true);
         for (String name : topics) {
             var topic =

@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
 final class TopicChanges {
     private static final Logger LOG = LoggerFactory.getLogger(TopicChanges.class);
 
-    private static final int EPOCH_DISTANCE = 1 << 20;
     private static final int TIMEOUT_MS = 10_000;
 
     /// A controller limits the metadata records of one request to 10,000.
@@ -67,7 +66,7 @@ final class TopicChanges {
                                 topic.id(),
                                 CopiedConfigs.sizeLimit(original),
                                 random.nextLong(TopicMirror.PRODUCER_ID_MIN),
-                                epoch + EPOCH_DISTANCE)
+                                epoch + TopicMirror.EPOCH_DISTANCE)
                         .created(nowMs);
         var overrides = new TreeMap<>(CopiedConfigs.of(original));
         overrides.put(TopicMirror.CONFIG, mirror.toString());
