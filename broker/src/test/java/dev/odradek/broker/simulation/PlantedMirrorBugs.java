@@ -68,7 +68,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.copy.PartitionCopy",
                                             "onTail",
                                             "hasBegun"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, 1, LONG),
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, 11, LONG),
                     bug(145, "FOREIGN_CONTROL_BATCH_COPIED")
                             .describedAs("Another vendor's control batch becomes part of the copy")
                             .plantedBy(
