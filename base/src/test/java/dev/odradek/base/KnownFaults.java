@@ -284,10 +284,11 @@ final class KnownFaults {
                                     43,
                                     "KAFKA-14991, KIP-937: timestamps from the future block retention",
                                     "BatchValidatorTest.reportsEachRecordWithOutOfRangeTimestamp"),
-                            impossible(
+                            tested(
                                     44,
                                     "KAFKA-6927, KIP-283: conversion loads all records into memory",
-                                    "there is no down-conversion for old clients: Kafka 4 rejects them"),
+                                    "UpConversionTest.neverHoldsDecompressedMessage",
+                                    "ClusterSimulationTest.oldClientsProduceAndConsume"),
                             tested(
                                     45,
                                     "KAFKA-99 and others: huge or corrupt requests crash the broker",
