@@ -357,6 +357,10 @@ final class PartitionCopy {
                 || ++emptyFetches < EMPTY_FETCHES_FOR_GAP) {
             return false;
         }
+        if (step == Call.READ_TAIL) {
+            // A crash can leave an empty segment after a copied gap, whatever the cleanup policy.
+            return true;
+        }
         if (!topic.isCompacted()) {
             retry(
                     "The %s returns no records for offset %s, although the topic is not compacted"

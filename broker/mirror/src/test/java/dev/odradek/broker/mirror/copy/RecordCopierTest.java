@@ -175,6 +175,16 @@ class RecordCopierTest {
     }
 
     @Test
+    void continuesACopyThatEndsInAGap() {
+        original.append("a");
+        start().close();
+        original.end = 1L << 33;
+        copy.end = original.end;
+        original.append("b");
+        assertComplete(start());
+    }
+
+    @Test
     void copiesGapsInsideAndAtTheEnd() {
         tombstoneRetentionMs = 60_000;
         original.append("a").end = 1L << 33;
