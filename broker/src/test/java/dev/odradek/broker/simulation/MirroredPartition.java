@@ -96,7 +96,10 @@ final class MirroredPartition {
             hasClientWrite = true;
         } else if (batch.recordCount() > 0
                 && kindOf(batch) == Kind.ABORT
-                && (original == null || original.baseOffset() != batch.baseOffset())) {
+                && (original == null
+                        || original.kind != Kind.ABORT
+                        || original.baseOffset() != batch.baseOffset())) {
+            // A marker of the stop, whose offset and time may equal those of an uncopied batch.
             hasOwnMarker = true;
             cluster.events.count(MirrorEvent.COPIED_TRANSACTION_ABORTED);
             ViolationException.check(
