@@ -1,15 +1,13 @@
 package dev.odradek.compat.directory;
 
 import dev.odradek.compat.harness.Await;
-import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.MetadataLog;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
-import dev.odradek.compat.harness.Ports;
+import dev.odradek.compat.harness.ZooKeeper;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,30 +22,11 @@ final class ZooKeeperCluster implements AutoCloseable {
     final Node broker = KAFKA.installOn(Node.create("zookeeper-broker", Map.of()));
     final Node controller = KAFKA.installOn(Node.create("zookeeper-controller", Map.of()));
 
-    private final int zooKeeperPort = Ports.free();
-    private final Child zooKeeper;
+    private final ZooKeeper zooKeeper;
 
     /// Starts ZooKeeper.
     ZooKeeperCluster() throws IOException {
-        Path directory = Files.createDirectories(controller.directory().resolve("zookeeper"));
-        Path file =
-                Files.writeString(
-                        directory.resolve("zoo.cfg"),
-                        "clientPortAddress=127.0.0.1\nclientPort=%d\ndataDir=%s\nadmin.enableServer=false\n"
-                                .formatted(zooKeeperPort, directory));
-        zooKeeper =
-                Child.start(
-                        directory,
-                        "zookeeper",
-                        Map.of(),
-                        List.of(
-                                KAFKA.java().toString(),
-                                "-Xmx128m",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                KAFKA.jars() + "/*",
-                                "org.apache.zookeeper.server.ZooKeeperServerMain",
-                                file.toString()));
+        zooKeeper = new ZooKeeper(KAFKA, controller.directory().resolve("zookeeper"));
     }
 
     /// Starts the broker in ZooKeeper mode.
@@ -87,7 +66,7 @@ final class ZooKeeperCluster implements AutoCloseable {
         configureKraftController();
         controller.start(Kind.KAFKA);
         awaitMigrationState(3);
-        zooKeeper.kill();
+        zooKeeper.close();
     }
 
     /// Returns the ID that ZooKeeper mode gave the cluster.
@@ -106,9 +85,7 @@ final class ZooKeeperCluster implements AutoCloseable {
     }
 
     private String zooKeeperSettings() {
-        return "zookeeper.connect=127.0.0.1:"
-                + zooKeeperPort
-                + "\npassword.encoder.secret=secret\n";
+        return "zookeeper.connect=" + zooKeeper.address() + "\npassword.encoder.secret=secret\n";
     }
 
     private static String migrationSettings() {

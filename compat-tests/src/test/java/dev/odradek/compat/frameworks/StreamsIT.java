@@ -8,9 +8,11 @@ import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.NumberedTopic;
+import dev.odradek.compat.mirror.MovedApplication;
 import dev.odradek.compat.traffic.CopiedOnce;
 import dev.odradek.compat.traffic.StreamsCopy;
 import dev.odradek.compat.traffic.Topics;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -47,6 +49,17 @@ class StreamsIT {
         try (Node node = Node.create("streams", Map.of())) {
             CopiedOnce.acrossKills(node, KIND, COPY, name -> launch(node, name, "classic"));
         }
+    }
+
+    /// The application restores its store from the mirrored changelog.
+    @Tag("long")
+    @Test
+    void applicationResumesOnMirror() throws IOException {
+        MovedApplication.check(
+                "streams-mirror",
+                COPY,
+                node -> launch(node, "application", "classic"),
+                application -> application.terminate(TIMEOUT));
     }
 
     /// The broker assigns each process one active task and a standby of the other's task.

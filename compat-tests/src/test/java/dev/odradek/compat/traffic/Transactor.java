@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: one of its own.
 public final class Transactor implements AutoCloseable {
-    private static final int PARTITIONS = 3;
+    public static final int PARTITIONS = 3;
+
     private static final int RECORDS_PER_TRANSACTION = 12;
     private static final int ABORT_EVERY = 4;
     private static final long PAUSE_MS = 100;
@@ -61,6 +62,11 @@ public final class Transactor implements AutoCloseable {
     /// @param client the producer's addresses and credentials
     public static Transactor start(String bootstrap, String topic, Clients client) {
         new Topics(bootstrap).create(topic, PARTITIONS, Map.of());
+        return startOnExisting(bootstrap, topic, client);
+    }
+
+    /// Like [#start], for an empty topic that has [#PARTITIONS] partitions.
+    public static Transactor startOnExisting(String bootstrap, String topic, Clients client) {
         return new Transactor(bootstrap, topic, client);
     }
 

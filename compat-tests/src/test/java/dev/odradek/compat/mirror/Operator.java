@@ -1,0 +1,65 @@
+package dev.odradek.compat.mirror;
+
+import dev.odradek.compat.harness.Clients;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Machine;
+import dev.odradek.compat.harness.Page;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/// Types the commands of the mirroring guide into a shell.
+final class Operator implements AutoCloseable {
+    static final String CHECK = "Check";
+    static final String COPY = "Copy";
+    static final String WATCH = "Watch";
+    static final String ACLS = "Copy the ACLs";
+    static final String SWITCH = "Switch the clients";
+    static final String LOST = "If the source is lost";
+
+    private final Page page = Page.read("operating/mirroring.md");
+    private final Machine machine;
+
+    /// Connects to plaintext listeners.
+    Operator(SourceCluster source, String target) throws IOException {
+        this(source.node.directory(), Clients.of(source.node.bootstrap()), Clients.of(target));
+    }
+
+    /// Writes the two files of client properties that the guide assumes.
+    Operator(Path directory, Clients source, Clients target) throws IOException {
+        write(directory.resolve("old.properties"), source);
+        write(directory.resolve("new.properties"), target);
+        String path = Home.checkout().resolve("bin") + ":" + System.getenv("PATH");
+        machine = Machine.start(directory, Map.of("PATH", path));
+    }
+
+    private static void write(Path file, Clients client) throws IOException {
+        Files.write(
+                file,
+                client.settings().entrySet().stream()
+                        .map(entry -> entry.getKey() + "=" + entry.getValue())
+                        .toList());
+    }
+
+    void follow(String... headings) {
+        for (String heading : headings) {
+            page.blocks(heading).forEach(block -> Page.follow(block, machine));
+        }
+    }
+
+    /// Fails if the copier has exited by itself.
+    void killAndRestartCopier() {
+        machine.succeeds("kill -9 \"$(cat mirror.pid)\"; cat mirror.log >> killed.log");
+        follow(COPY);
+    }
+
+    String copierOutput() {
+        return machine.type("tail -n 40 mirror.log").output();
+    }
+
+    @Override
+    public void close() {
+        machine.close();
+    }
+}
