@@ -1,10 +1,6 @@
 package dev.odradek.metadata;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.odradek.wire.codec.Uuid;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +93,7 @@ public record TopicMirror(
             var mirror =
                     new TopicMirror(
                             Stage.valueOf(fields[0].toUpperCase(Locale.ROOT)),
-                            URLDecoder.decode(fields[1], UTF_8),
+                            fields[1].replace("%3A", ":").replace("%25", "%"),
                             Uuid.parse(fields[2]),
                             Integer.parseInt(fields[3]),
                             Long.parseLong(fields[4]),
@@ -189,7 +185,7 @@ public record TopicMirror(
         return "%s:%s:%s:%s:%s:%s:%s:%s:%s"
                 .formatted(
                         stage,
-                        URLEncoder.encode(sourceClusterId, UTF_8),
+                        sourceClusterId.replace("%", "%25").replace(":", "%3A"),
                         sourceTopicId,
                         maxMessageBytes,
                         producerShift,
