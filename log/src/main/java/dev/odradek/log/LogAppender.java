@@ -74,10 +74,10 @@ final class LogAppender {
             }
         }
         tornTail.checkAppendable();
-        state.changeEpochs(append::assignTo);
         if (append.hasGaps()) {
-            flush.onGap(append.lastOffset());
+            flush.beforeSparseAppend();
         }
+        state.changeEpochs(append::assignTo);
         Segment segment = segmentFor(append);
         write(segment, append, update == null ? 0 : update.abortedCount());
         try {
@@ -164,7 +164,7 @@ final class LogAppender {
         tornTail.cut();
         end.segment().file().ensureCreated();
         end.segment().writeForClose();
-        flush.beforeRoll();
+        flush.beforeRoll(baseOffset);
         Segment segment = newSegment(baseOffset);
         end.segment().seal();
         state.segments = state.segments.with(segment);

@@ -64,8 +64,6 @@ final class LogFlush {
     // create another segment with the same name.
     private volatile long newestDurableName = NO_NAME;
     private volatile int truncationsAtDurableName;
-    // The last offset of the latest append with a gap, or -1. Changed under the lock.
-    private long gapOffset = -1;
     // Whether the partition directory, its `partition.metadata` and their directory entries are
     // durable. Until then, no other flushed data is usable.
     private volatile boolean directoryDurable;
@@ -419,18 +417,18 @@ final class LogFlush {
         }
     }
 
-    /// Notes an append with offsets that have no record. The caller holds the log's lock.
-    void onGap(long lastOffset) {
-        gapOffset = lastOffset;
+    /// See [RollMarker#beforeSparseAppend].
+    void beforeSparseAppend() throws IOException {
+        rollMarker.beforeSparseAppend();
     }
 
     /// Makes durable what recovery needs to know of the active segment, before the next one is
     /// created. The caller holds the log's lock.
-    void beforeRoll() throws IOException {
+    void beforeRoll(long nextBaseOffset) throws IOException {
         if (!rollMarker.beforeRoll(checkpointOffset)) {
             secureFirstSegment();
         }
-        secureCompactedSegment();
+        secureCompactedSegment(nextBaseOffset);
     }
 
     /// Syncs the name of a log's only segment before a second one is created, unless a flush has
@@ -455,12 +453,12 @@ final class LogFlush {
 
     /// Syncs the records and the name of a compacted log's active segment before the next one is
     /// created. A power failure could otherwise leave a gap between them, which recovery would take
-    /// for compaction. So it would after any gap in the segments that it scans, as in a mirror.
-    private void secureCompactedSegment() throws IOException {
-        boolean looksCompacted =
+    /// for compaction. It also accepts a gap that is too large for a segment.
+    private void secureCompactedSegment(long nextBaseOffset) throws IOException {
+        boolean isGapAccepted =
                 state.config.compaction().enabled()
-                        || gapOffset >= rollMarker.baseOffsetAt(checkpointOffset);
-        if (looksCompacted && recoveryPoint < state.end.offset()) {
+                        || nextBaseOffset - state.end.segment().baseOffset() > Integer.MAX_VALUE;
+        if (isGapAccepted && recoveryPoint < state.end.offset()) {
             try {
                 LoopGuard.allowingForce(state.end.segment()::forceRecords);
             } catch (IOException e) {

@@ -5,7 +5,7 @@ import dev.odradek.base.task.LoopGuard;
 import dev.odradek.log.checkpoint.Mark;
 import java.io.IOException;
 
-/// Keeps the [Mark#ROLLED] of a log up to date.
+/// Keeps the [Mark#ROLLED] and the [Mark#SPARSE] of a log up to date.
 final class RollMarker {
     private static final long UNREAD = Long.MIN_VALUE;
 
@@ -13,10 +13,22 @@ final class RollMarker {
     private final Disk disk;
     // Changed under the log's lock.
     private long markedOffset = UNREAD;
+    private boolean isMarkedSparse;
 
     RollMarker(LogState state) {
         this.state = state;
         this.disk = state.environment.disk();
+    }
+
+    /// Takes a sync at the first such append after the log was opened. The caller holds the log's
+    /// lock.
+    void beforeSparseAppend() throws IOException {
+        state.lock.checkHeld();
+        if (!isMarkedSparse && !state.config.compaction().enabled()) {
+            state.marks().set(Mark.SPARSE);
+            LoopGuard.allowingForce(() -> disk.syncDirectory(state.directory));
+            isMarkedSparse = true;
+        }
     }
 
     /// Makes the mark cover the active segment, before the next one is created. That takes a sync
@@ -55,7 +67,7 @@ final class RollMarker {
         }
     }
 
-    long baseOffsetAt(long offset) {
+    private long baseOffsetAt(long offset) {
         return state.segments.get(Math.max(0, state.segments.floor(offset))).baseOffset();
     }
 }

@@ -3,7 +3,6 @@ package dev.odradek.broker.verify;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.verify.Finding.Kind;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
-import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
@@ -51,13 +50,13 @@ final class LogVerifier {
         this.directory = directory;
         this.recorded = recorded;
         this.findings = findings;
-        this.window = recorded.window(Mark.NONE);
+        this.window = recorded.window(List.of());
         findings.read(directory, Kind.DAMAGE, this::list);
     }
 
     private List<String> list() throws IOException {
         List<String> names = disk.list(directory);
-        window = recorded.window(Mark.ROLLED.offsetIn(names));
+        window = recorded.window(names);
         for (String fileName : names) {
             if (!(SegmentFiles.parse(fileName) instanceof SegmentFiles.Name name)) {
                 continue;

@@ -3,6 +3,7 @@ package dev.odradek.broker.verify;
 import dev.odradek.log.recover.CrashWindow;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of one log in its directory's checkpoints and manifest.
@@ -20,10 +21,10 @@ record RecordedState(
         long startOffset,
         boolean isCompacted,
         @Nullable LogSummary summary) {
-    CrashWindow window(long rolledFrom) {
+    CrashWindow window(List<String> fileNames) {
         Trust afterCrash = hasPageCache ? Trust.PAGE_CACHE : Trust.FLUSHED;
-        return new CrashWindow(
-                isClean ? Trust.CLEAN_STOP : afterCrash, flushedOffset, rolledFrom, startOffset);
+        return CrashWindow.of(
+                isClean ? Trust.CLEAN_STOP : afterCrash, flushedOffset, fileNames, startOffset);
     }
 
     /// Returns the kind of finding for a fault that a crash could have caused.

@@ -19,6 +19,11 @@ public enum Mark {
     /// roll syncs it if necessary.
     ROLLED(".odradek-rolled-", Durability.UNSYNCED),
 
+    /// The log is not compacted, but was written with gaps within its segments, as a mirror is.
+    /// Those are then no sign that Kafka has compacted it since [#ROLLED] was set. The append syncs
+    /// it.
+    SPARSE(".odradek-sparse", Durability.UNSYNCED),
+
     /// The log start offset, while a full disk prevents its checkpoint.
     LOG_START(".odradek-start-", Durability.REQUIRED),
 

@@ -4,6 +4,7 @@ import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.recover.RecoveryRules.MissingSegment;
 import dev.odradek.log.verify.SegmentExtent;
+import java.util.List;
 
 /// The part of a log that the last stop may have left incomplete. Anything that is wrong outside of
 /// it is damage. The methods identify a segment by the base offset of the next one, or
@@ -11,8 +12,21 @@ import dev.odradek.log.verify.SegmentExtent;
 ///
 /// @param recoveryPoint the checkpointed offset below which everything was flushed
 /// @param rolledFrom the offset of the [Mark#ROLLED]
+/// @param isSparse whether the [Mark#SPARSE] is set
 /// @param startOffset the recorded log start offset
-public record CrashWindow(Trust trust, long recoveryPoint, long rolledFrom, long startOffset) {
+public record CrashWindow(
+        Trust trust, long recoveryPoint, long rolledFrom, boolean isSparse, long startOffset) {
+    /// @param fileNames the files of the partition directory
+    public static CrashWindow of(
+            Trust trust, long recoveryPoint, List<String> fileNames, long startOffset) {
+        return new CrashWindow(
+                trust,
+                recoveryPoint,
+                Mark.ROLLED.offsetIn(fileNames),
+                fileNames.contains(Mark.SPARSE.fileName()),
+                startOffset);
+    }
+
     /// Whether recovery scans a segment even if its indexes are valid.
     public boolean isScanned(long nextBaseOffset) {
         return switch (trust) {
@@ -47,6 +61,6 @@ public record CrashWindow(Trust trust, long recoveryPoint, long rolledFrom, long
     }
 
     CrashWindow with(Trust lower) {
-        return new CrashWindow(lower, recoveryPoint, rolledFrom, startOffset);
+        return new CrashWindow(lower, recoveryPoint, rolledFrom, isSparse, startOffset);
     }
 }

@@ -81,10 +81,11 @@ public final class CutSurvey {
 
     private void observe(BatchFileScan scan, boolean readsEpochs) throws IOException {
         RecordBatchView batch = scan.batch();
-        mayBeCompacted |=
+        boolean mayHaveGap =
                 batch.magic() != BatchLayout.MAGIC
                         || batch.baseOffset() != endOffset
                         || batch.recordCount() != batch.lastOffsetDelta() + 1;
+        mayBeCompacted |= mayHaveGap && !window.isSparse();
         endOffset = batch.nextOffset();
         if (readsEpochs) {
             epochs.onBatch(scan);

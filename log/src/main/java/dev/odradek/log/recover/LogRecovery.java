@@ -101,11 +101,7 @@ public final class LogRecovery {
         LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
         start = start.withMark(Mark.LOG_START.offsetIn(files.fileNames()));
         var window =
-                new CrashWindow(
-                        trust,
-                        request.recoveryPoint(),
-                        Mark.ROLLED.offsetIn(files.fileNames()),
-                        start.recorded());
+                CrashWindow.of(trust, request.recoveryPoint(), files.fileNames(), start.recorded());
         lost.markMissing(files.segments(), files.orphanOffsets(), window);
         leftovers.deleteOrphans(files);
         producers.snapshots().addAll(files.snapshots());

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -236,8 +237,8 @@ final class PowerCutTest {
 
     /// A mirror has gaps without being compacted, which must not hide one that is a loss.
     @ParameterizedTest
-    @ValueSource(longs = {5, 1L << 32})
-    void copiedGapDoesNotHideLostRecords(long gap) throws IOException {
+    @CsvSource({"5, false", "5, true", "4294967296, false", "4294967296, true"})
+    void copiedGapDoesNotHideLostRecords(long gap, boolean restarts) throws IOException {
         for (long seed = 1; seed <= 20; seed++) {
             SimulatedNode node = node(seed);
             PartitionLog log = create(node);
@@ -251,6 +252,10 @@ final class PowerCutTest {
                     batch.finish();
                 }
                 log.appendAsFollower(bytes);
+                if (restarts && i == 1) {
+                    log.maintenance().flush();
+                    log = afterPowerCut(node);
+                }
             }
 
             List<String> kept = TestNode.values(afterPowerCut(node));

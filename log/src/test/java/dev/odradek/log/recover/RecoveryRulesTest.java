@@ -89,7 +89,7 @@ class RecoveryRulesTest {
             long startOffset,
             boolean isScanned,
             boolean mayBeTorn) {
-        var window = new CrashWindow(trust, recoveryPoint, rolledFrom, startOffset);
+        var window = new CrashWindow(trust, recoveryPoint, rolledFrom, false, startOffset);
 
         assertThat(window.isScanned(10)).isEqualTo(isScanned);
         assertThat(window.contains(10)).isEqualTo(mayBeTorn);
