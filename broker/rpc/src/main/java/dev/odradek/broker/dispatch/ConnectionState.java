@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -215,11 +216,16 @@ public final class ConnectionState {
         return type.cast(attachments.get(type));
     }
 
-    /// Attaches a handler's state to this connection. The attachment is kept when the connection
-    /// closes, because requests that were already received are still processed. Called on the event
-    /// loop.
-    public <T> void attach(Class<T> type, T value) {
-        attachments.put(type, value);
+    /// Returns a handler's state on this connection, which the first call creates. The attachment
+    /// is kept when the connection closes, because requests that were already received are still
+    /// processed. Called on the event loop.
+    public <T> T attach(Class<T> type, Supplier<T> factory) {
+        T value = attachment(type);
+        if (value == null) {
+            value = factory.get();
+            attachments.put(type, value);
+        }
+        return value;
     }
 
     /// Whether a response can still reach the client. Once false, it stays false.

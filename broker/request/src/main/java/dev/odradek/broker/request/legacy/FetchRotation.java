@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +17,7 @@ final class FetchRotation {
     private @Nullable FetchKey next;
 
     static FetchRotation of(ConnectionState connection) {
-        FetchRotation rotation =
-                Objects.requireNonNullElseGet(
-                        connection.attachment(FetchRotation.class), FetchRotation::new);
-        connection.attach(FetchRotation.class, rotation);
-        return rotation;
+        return connection.attach(FetchRotation.class, FetchRotation::new);
     }
 
     /// Returns the partitions in the order in which they fill the response.

@@ -7,7 +7,6 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 
 /// Remembers how far a connection's fetches have read past batches without messages, because an old
 /// client cannot advance its own offset past them.
@@ -25,10 +24,7 @@ final class SkippedOffsets {
 
     /// Called once for each fetch.
     static SkippedOffsets onFetch(ConnectionState connection) {
-        SkippedOffsets offsets =
-                Objects.requireNonNullElseGet(
-                        connection.attachment(SkippedOffsets.class), SkippedOffsets::new);
-        connection.attach(SkippedOffsets.class, offsets);
+        SkippedOffsets offsets = connection.attach(SkippedOffsets.class, SkippedOffsets::new);
         offsets.fetches++;
         return offsets;
     }

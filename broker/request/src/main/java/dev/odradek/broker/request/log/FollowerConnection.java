@@ -40,12 +40,9 @@ final class FollowerConnection {
     }
 
     static FollowerConnection of(ConnectionState connection, PartnerDeadlines deadlines) {
-        var follower = connection.attachment(FollowerConnection.class);
-        if (follower == null) {
-            follower = new FollowerConnection(deadlines, connection.loop());
-            connection.attach(FollowerConnection.class, follower);
-        }
-        return follower;
+        return connection.attach(
+                FollowerConnection.class,
+                () -> new FollowerConnection(deadlines, connection.loop()));
     }
 
     /// The previous decision applies until the authorizer returns a new one, so that a slow or

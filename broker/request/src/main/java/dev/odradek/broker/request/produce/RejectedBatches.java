@@ -75,12 +75,7 @@ final class RejectedBatches {
         if (arrival == null || !error.retriable()) {
             return;
         }
-        RejectedBatches batches = connection.attachment(RejectedBatches.class);
-        if (batches == null) {
-            batches = new RejectedBatches();
-            connection.attach(RejectedBatches.class, batches);
-        }
-        batches.add(arrival, error);
+        connection.attach(RejectedBatches.class, RejectedBatches::new).add(arrival, error);
     }
 
     boolean isEmpty() {

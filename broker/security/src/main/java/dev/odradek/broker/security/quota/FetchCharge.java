@@ -4,7 +4,6 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.FetchAdmission;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Applies `consumer_byte_rate` to one fetch.
@@ -111,8 +110,7 @@ final class FetchCharge implements FetchAdmission {
 
     private Wait connectionWait() {
         if (wait == null) {
-            wait = Objects.requireNonNullElseGet(connection.attachment(Wait.class), Wait::new);
-            connection.attach(Wait.class, wait);
+            wait = connection.attach(Wait.class, Wait::new);
             wait.onFetch(clock.monotonicMs());
         }
         return wait;

@@ -21,7 +21,6 @@ import dev.odradek.wire.message.ReadShareGroupStateRequest;
 import dev.odradek.wire.message.ReadShareGroupStateSummaryRequest;
 import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteTxnMarkersRequest;
-import java.util.Objects;
 
 /// Recognizes requests between nodes, to which client quotas do not apply.
 ///
@@ -86,13 +85,11 @@ final class InterNodeTraffic {
     /// While an authorizer that may block is queried, its previous result applies.
     private boolean hasClusterAction(RequestContext context) {
         ConnectionState connection = context.connection();
-        Permission permission =
-                Objects.requireNonNullElseGet(
-                        connection.attachment(Permission.class), Permission::new);
+        Permission permission = connection.attach(Permission.class, Permission::new);
         long changeCount = authorization.changeCount(context.role());
         if (permission.checkedChangeCount != changeCount) {
             permission.checkedChangeCount = changeCount;
-            connection.attach(Permission.class, permission);
+
             authorization.run(
                     context.role(), () -> permission.isGranted = queryAuthorizer(context));
         }
