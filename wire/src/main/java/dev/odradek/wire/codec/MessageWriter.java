@@ -19,6 +19,7 @@ public final class MessageWriter {
     private final ByteBuf buffer;
     private final int start;
     private List<Attachment> attachments = List.of();
+    private boolean copiesRecords = true;
     private int attachedBytes;
     private int successes;
     private int[] failures = NO_FAILURES;
@@ -29,6 +30,12 @@ public final class MessageWriter {
     public MessageWriter(ByteBuf buffer) {
         this.buffer = buffer;
         this.start = buffer.writerIndex();
+    }
+
+    /// Makes [BufferedRecords] separate parts too.
+    public MessageWriter withoutCopyingRecords() {
+        copiesRecords = false;
+        return this;
     }
 
     /// The target buffer. It does not contain the records that are separate parts.
@@ -219,12 +226,12 @@ public final class MessageWriter {
         }
     }
 
-    /// Writes a length and the records. [BufferedRecords] are copied; other records are only
-    /// referenced.
+    /// Writes a length and the records. [BufferedRecords] are copied by default; other records are
+    /// only referenced.
     public void writeRecords(RecordBytes records, boolean flexible) {
         int size = records.sizeBytes();
         writeLength(size, flexible);
-        if (records instanceof BufferedRecords(ByteBuf bytes)) {
+        if (copiesRecords && records instanceof BufferedRecords(ByteBuf bytes)) {
             buffer.writeBytes(bytes, bytes.readerIndex(), size);
         } else if (size > 0) {
             if (attachments.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.odradek.broker.peer;
 
 import dev.odradek.wire.Api;
+import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.FramePart;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageWriter;
@@ -25,12 +26,13 @@ final class RequestWriter {
         return correlationId++;
     }
 
-    /// Encodes the header and body without a length prefix.
+    /// Encodes the header and body without a length prefix. The frame shares the memory of the
+    /// records, because the connection copies it anyway.
     ///
     /// @throws dev.odradek.wire.codec.UnsupportedVersionException if the request cannot be
     ///   represented in the version
     ByteBuf write(Api<?, ?> api, short version, int id, Message request) {
-        var writer = new MessageWriter(Unpooled.buffer(INITIAL_BYTES));
+        var writer = new MessageWriter(Unpooled.buffer(INITIAL_BYTES)).withoutCopyingRecords();
         new RequestHeader()
                 .requestApiKey(api.key().id())
                 .requestApiVersion(version)
@@ -42,7 +44,19 @@ final class RequestWriter {
         if (parts.size() == 1 && parts.getFirst() instanceof FramePart.Bytes(ByteBuf frame)) {
             return frame;
         }
-        throw new IllegalArgumentException(
-                "a " + api + " request to another node has records that are not in memory");
+        return Unpooled.wrappedBuffer(
+                parts.stream().map(part -> bytes(api, part)).toArray(ByteBuf[]::new));
+    }
+
+    private static ByteBuf bytes(Api<?, ?> api, FramePart part) {
+        return switch (part) {
+            case FramePart.Bytes(ByteBuf bytes) -> bytes;
+            case FramePart.Records(BufferedRecords(ByteBuf records)) -> records.retainedSlice();
+            case FramePart.Records _ ->
+                    throw new IllegalArgumentException(
+                            "a "
+                                    + api
+                                    + " request to another node has records that are not in memory");
+        };
     }
 }
