@@ -23,7 +23,7 @@ public final class PlantedMirrorBugs {
                                     "Redpanda #31659: a new producer has the ID of a copied one")
                             .plantedBy(
                                     replaceCall(
-                                            "broker.mirror.copy.CopiedBatches",
+                                            "broker.mirror.copy.RewrittenBatches",
                                             "rewrite",
                                             "shift",
                                             "broker.simulation.PlantedMirrorBugs#unshifted"),
@@ -65,15 +65,15 @@ public final class PlantedMirrorBugs {
                                     "The copy continues at the log start that has overtaken it")
                             .plantedBy(
                                     dropCall(
-                                            "broker.mirror.copy.PartitionCopy",
+                                            "broker.mirror.copy.Verification",
                                             "onTail",
-                                            "hasBegun"))
+                                            "isOvertaken"))
                             .foundBy(MirroredPartition.NO_SILENT_GAP, 11, LONG),
                     bug(145, "FOREIGN_CONTROL_BATCH_COPIED")
                             .describedAs("Another vendor's control batch becomes part of the copy")
                             .plantedBy(
                                     dropCall(
-                                            "broker.mirror.copy.CopiedBatches",
+                                            "broker.mirror.copy.RewrittenBatches",
                                             "write",
                                             "isControl"))
                             .foundBy(MirroredPartition.MATCHES_SOURCE, 1, LONG),
@@ -86,7 +86,7 @@ public final class PlantedMirrorBugs {
                                             "append",
                                             "checkWritable"),
                                     dropCall(
-                                            "broker.mirror.copy.PartitionCopy",
+                                            "broker.mirror.copy.Verification",
                                             "compare",
                                             "contradicts"))
                             .foundBy(MirroredPartition.ONE_WRITER, 1, LONG),

@@ -24,7 +24,7 @@ record BatchFingerprint(long producerId, Map<Long, Integer> checksums) {
             return NONE;
         }
         var checksums = new TreeMap<Long, Integer>();
-        try (var record = CopiedBatches.records(batch)) {
+        try (var record = RewrittenBatches.records(batch)) {
             while (record.next() && record.offset() < end) {
                 checksums.put(
                         record.offset(),

@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of one partition's copy. An unknown number is -1.
 ///
-/// @param position the committed end of the copy
+/// @param position the committed end of the copy, or the source's log start before a long copy
+///   begins
 /// @param sourceEnd the source's high watermark
 /// @param caughtUpMs a time up to which all records of the source are copied
 /// @param isVerified whether the source's current leader confirmed the copy's history, and the log

@@ -48,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 final class Exchange {
     private static final int POLL_MS = 500;
 
+    /// Some Kafka releases cancel a read from tiered storage when the wait of the fetch ends.
+    private static final int SLOW_READ_MS = 5_000;
+
     /// The longest time for which a partition with a slow follower delays the rest of its request.
     private static final int COMMIT_TIMEOUT_MS = 3_000;
 
@@ -82,6 +85,7 @@ final class Exchange {
     }
 
     void start(int fetchBytes, long wallMs) {
+        partitions.sort(Comparator.comparing(PartitionCopy::id));
         for (PartitionCopy copy : partitions) {
             pending.put(copy.id(), new Pending(copy, copy.begin(call), copy.offset(call)));
             names.put(copy.route(call).topicId(), copy.id().topic());
@@ -130,7 +134,7 @@ final class Exchange {
                                 new OffsetForLeaderPartition()
                                         .partition(copy.id().partition())
                                         .currentLeaderEpoch(copy.route(call).epoch())
-                                        .leaderEpoch(copy.copiedEpoch()),
+                                        .leaderEpoch(copy.verification().copiedEpoch()),
                         (first, all) ->
                                 new OffsetForLeaderTopic()
                                         .topic(first.id().topic())
@@ -147,7 +151,7 @@ final class Exchange {
                 boolean isDenied =
                         result.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
                 if (asked != null && (isDenied || succeeded(asked, result.errorCode()))) {
-                    asked.copy.onEpochEnd(isDenied ? -1 : result.endOffset());
+                    asked.copy.verification().onEpochEnd(isDenied ? -1 : result.endOffset());
                 }
             }
         }
@@ -173,8 +177,12 @@ final class Exchange {
                                         .topic(first.id().topic())
                                         .topicId(first.route(call).topicId())
                                         .partitions(all));
+        int waitMs =
+                !call.isForTarget() && partitions.getFirst().isSlowToRead()
+                        ? SLOW_READ_MS
+                        : POLL_MS;
         var request =
-                new FetchRequest().maxWaitMs(POLL_MS).minBytes(1).maxBytes(bytes).topics(topics);
+                new FetchRequest().maxWaitMs(waitMs).minBytes(1).maxBytes(bytes).topics(topics);
         send(Apis.FETCH, request, response -> onRecords(response, wallMs));
     }
 
@@ -205,6 +213,7 @@ final class Exchange {
                                     result.highWatermark(),
                                     records,
                                     isFirst,
+                                    !topic.topicId().isZero(),
                                     sentMs));
                 }
             }

@@ -1,13 +1,17 @@
 package dev.odradek.broker.mirror.copy;
 
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.record.BatchScanner;
+import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
 
 /// One partition of a fetch response.
 ///
 /// @param records valid only during the callback
 /// @param isFirst whether it was first in the request. Only then is it exempt from the size limits,
 ///   so that an empty result means something
+/// @param hasTopicId whether the broker checked the topic ID, as Kafka does since 3.1
 /// @param sentMs the wall-clock time of the request
 record Fetched(
         ErrorCode error,
@@ -15,4 +19,14 @@ record Fetched(
         long highWatermark,
         ByteBuf records,
         boolean isFirst,
-        long sentMs) {}
+        boolean hasTopicId,
+        long sentMs) {
+    /// Returns null if there is no complete batch.
+    @Nullable RecordBatchView firstBatch() {
+        if (!records.isReadable()) {
+            return null;
+        }
+        var scanner = new BatchScanner().over(records);
+        return scanner.next() ? scanner.batch() : null;
+    }
+}

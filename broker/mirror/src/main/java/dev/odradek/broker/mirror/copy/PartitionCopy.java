@@ -13,7 +13,6 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.DecompressionLimitException;
 import dev.odradek.wire.compress.MalformedCompressionException;
-import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.MalformedBatchException;
 import dev.odradek.wire.record.OversizedRecordException;
 import io.netty.buffer.ByteBuf;
@@ -23,28 +22,23 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The state machine of one partition. It verifies the copy against the source, and then fetches
-/// and writes at the same time.
+/// Copies one partition. After its [Verification], it fetches and writes at the same time.
 ///
 /// There is one way to recover. After any error, leader change or write by another copier, it
 /// discards what it has fetched and verifies the copy again.
 @OwnedBy("the command's event loop")
 final class PartitionCopy {
-    /// A deposed leader also looks too short, until the metadata names its successor.
-    static final long SHORT_SOURCE_GRACE_MS = 30_000;
-
     private static final long PROBE_INTERVAL_MS = 10_000;
     private static final long TRIM_INTERVAL_MS = 1_000;
     private static final int EMPTY_FETCHES_FOR_GAP = 3;
-    private static final long NEVER = Long.MAX_VALUE;
 
     private final TopicPartition id;
     private final Clock clock;
     private final Set<Call> inFlight = EnumSet.noneOf(Call.class);
     private final ExponentialBackoff backoff = new ExponentialBackoff(100, 3_000);
     private final CatchUpTime caughtUp = new CatchUpTime();
+    private final Verification verification;
     private CopiedTopic topic;
-    private Call step = Call.READ_START;
     private int attempt;
     private long retryAtMs = Long.MIN_VALUE;
     private @Nullable String obstacle;
@@ -57,26 +51,29 @@ final class PartitionCopy {
     private long fetchOffset;
     private long servedNanos = Long.MIN_VALUE;
     private int emptyFetches;
-    private long shortSinceMs = NEVER;
     private boolean isVerified;
 
     /// The end of a suspected gap, whose last offset is fetched next, or -1.
     private long gapEnd = -1;
 
-    // The source's last leader epoch that is known to be in the copy, and how far it is copied.
-    private int copiedEpoch = -1;
-    private long copiedEpochEnd;
+    /// The source's end when this copier began. Unlike the current end, it is always reached.
+    private long firstEnd = -1;
+
+    private boolean isAdmitted;
+    private int turns;
 
     // The target.
     private @Nullable Route target;
     private Uuid targetId = Uuid.ZERO;
     private CopyWrite position = new CopyWrite(-1, -1);
     private long targetStart;
-    private BatchFingerprint tail = BatchFingerprint.NONE;
-    private final ArrayDeque<CopiedBatches> unwritten = new ArrayDeque<>(2);
+    private final ArrayDeque<RewrittenBatches> unwritten = new ArrayDeque<>(2);
     private long probeAtMs;
     private long trimAtMs = Long.MIN_VALUE;
     private @Nullable String trimFailure;
+
+    /// Whether the last of [#unwritten] must wait for another verification.
+    private boolean isLastSuspect;
 
     /// Earlier tombstones do not matter, because the copy had nothing for them to delete.
     private long beganMs;
@@ -86,6 +83,7 @@ final class PartitionCopy {
         this.topic = topic;
         this.clock = clock;
         this.beganMs = topic.mirror().createdMs();
+        this.verification = new Verification(this, clock);
     }
 
     /// Returns false if `next` is another mirror with the same name.
@@ -106,7 +104,7 @@ final class PartitionCopy {
         Route to = Route.find(targetView, id, targetId);
         if (!Objects.equals(from, source)) {
             source = from;
-            shortSinceMs = NEVER;
+            verification.resetGrace();
             restart();
         }
         if (!Objects.equals(to, target)) {
@@ -127,18 +125,45 @@ final class PartitionCopy {
                 || inFlight.contains(call)) {
             return false;
         }
-        if (step != Call.FETCH) {
-            return call == step;
+        if (verification.step() != Call.FETCH) {
+            return call == verification.step();
         }
         boolean isBehind = fetchOffset < sourceEnd;
+        boolean mayRead = unwritten.size() < 2 && !isLastSuspect && !awaitsTurn();
         return switch (call) {
-            case FETCH -> isBehind && unwritten.size() < 2 && !inFlight.contains(Call.POLL);
-            case POLL -> !isBehind && unwritten.size() < 2 && !inFlight.contains(Call.FETCH);
+            case FETCH -> mayRead && isBehind && !inFlight.contains(Call.POLL);
+            case POLL -> mayRead && !isBehind && !inFlight.contains(Call.FETCH);
             case WRITE -> !unwritten.isEmpty() && !inFlight.contains(Call.PROBE);
             case PROBE -> unwritten.isEmpty() && nowMs >= probeAtMs;
             case TRIM -> isTrimDue() && nowMs >= trimAtMs;
             default -> false;
         };
+    }
+
+    /// Whether the copy is empty, and waits for [FirstCopies].
+    boolean awaitsTurn() {
+        return isVerified && !isAdmitted && isUntouched() && isFarBehind();
+    }
+
+    /// Whether other long partitions wait for this one. They do not while it is blocked.
+    boolean hasTurn() {
+        return isFarBehind()
+                && (isAdmitted || !isUntouched())
+                && obstacle == null
+                && haltReason == null;
+    }
+
+    void admit() {
+        isAdmitted = true;
+        turns++;
+    }
+
+    int turns() {
+        return turns;
+    }
+
+    private boolean isFarBehind() {
+        return firstEnd - fetchOffset > FirstCopies.LONG_OFFSETS;
     }
 
     /// Returns the token for [#complete].
@@ -154,15 +179,17 @@ final class PartitionCopy {
 
     void onSourceStart(long offset) {
         if (offset != sourceStart) {
-            shortSinceMs = NEVER;
+            // A turn that began at an expired offset does not count.
+            turns = 0;
+            verification.resetGrace();
         }
         sourceStart = offset;
-        step = Call.PROBE;
+        verification.continueAt(Call.PROBE);
     }
 
     void onProbed(CopyWrite committed) {
         probeAtMs = clock.monotonicMs() + PROBE_INTERVAL_MS;
-        if (step != Call.PROBE) {
+        if (verification.step() != Call.PROBE) {
             if (!committed.equals(position)) {
                 restart();
             }
@@ -170,26 +197,37 @@ final class PartitionCopy {
         }
         position = committed;
         caughtUp.onCopied(end());
-        step = Call.READ_TAIL;
-        if (end() == 0) {
-            onTail(0, BatchFingerprint.NONE);
-        }
+        fetchOffset = Math.max(end(), sourceStart);
+        targetStart = Math.min(targetStart, end());
+        verification.continueAt(Call.READ_TAIL);
+    }
+
+    void onTargetStart(long offset) {
+        targetStart = offset;
     }
 
     void onFetched(Call call, Fetched fetched) {
-        if (fetched.isFirst() || fetched.records().isReadable()) {
+        if (fetched.firstBatch() != null) {
+            emptyFetches = 0;
+            servedNanos = clock.nanoTime();
+        } else if (fetched.isFirst()) {
             servedNanos = clock.nanoTime();
         }
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-            onOutOfRange(call);
+            verification.onOutOfRange(call);
             return;
         }
         try {
             switch (call) {
-                case READ_TAIL -> readTail(fetched);
-                case COMPARE -> compare(fetched);
+                case READ_TAIL -> verification.readTail(fetched);
+                case COMPARE -> {
+                    verification.compare(fetched);
+                    if (verification.step() == Call.FETCH) {
+                        sourceEnd = fetched.highWatermark();
+                    }
+                }
                 case CHECK_END -> {
-                    shortSinceMs = NEVER;
+                    verification.resetGrace();
                     retry(notCommitted());
                 }
                 default -> accept(fetched);
@@ -208,89 +246,8 @@ final class PartitionCopy {
         return "The source's leader has not yet committed offset " + (fetchOffset - 1);
     }
 
-    private void onOutOfRange(Call call) {
-        if (call == Call.READ_TAIL) {
-            onTail(end(), BatchFingerprint.NONE);
-            return;
-        }
-        // If the offset has expired instead, the next attempt finds a new log start.
-        shortSinceMs = Math.min(shortSinceMs, clock.monotonicMs());
-        if (clock.monotonicMs() - shortSinceMs >= SHORT_SOURCE_GRACE_MS) {
-            halt("the source is shorter than the copy, which ends at offset " + end());
-        } else {
-            retry("The source does not have offset " + offset(call));
-        }
-    }
-
-    private void readTail(Fetched fetched) {
-        if (new BatchScanner().over(fetched.records()).next()) {
-            onTail(fetched.logStart(), BatchFingerprint.of(fetched.records(), end()));
-        } else if (fetched.highWatermark() >= end() && confirmsGap(fetched)) {
-            onTail(fetched.logStart(), BatchFingerprint.NONE);
-        }
-    }
-
-    private void onTail(long logStart, BatchFingerprint last) {
-        targetStart = logStart;
-        tail = last;
-        emptyFetches = 0;
-        fetchOffset = Math.max(end(), sourceStart);
-        if (sourceStart <= end()) {
-            step =
-                    copiedEpoch >= 0 && copiedEpochEnd <= end()
-                            ? Call.CHECK_EPOCH
-                            : stepAfterEpoch();
-        } else if (hasBegun()) {
-            halt(
-                    "offsets %s to %s were deleted on the source before they were copied"
-                            .formatted(end(), sourceStart - 1));
-        } else {
-
-            step = Call.FETCH;
-        }
-    }
-
-    /// @param epochEnd where [#copiedEpoch] ends on the source, or -1 if the source cannot tell
-    void onEpochEnd(long epochEnd) {
-        if (epochEnd >= 0 && epochEnd < copiedEpochEnd) {
-            halt(
-                    "the source was truncated to offset %s, but the copy ends at offset %s"
-                            .formatted(epochEnd, end()));
-        } else {
-            step = stepAfterEpoch();
-        }
-    }
-
-    private Call stepAfterEpoch() {
-        return sourceStart < end() ? Call.COMPARE : Call.FETCH;
-    }
-
-    private void compare(Fetched fetched) {
-        var scanner = new BatchScanner().over(fetched.records());
-        if (scanner.next()) {
-            CopiedBatches first = requireNonNull(rewrite(scanner.batch().slice(), 0));
-            var original = BatchFingerprint.of(first.bytes(), end());
-            if (tail.contradicts(original)) {
-                halt("the source's records before offset %s differ from the copy".formatted(end()));
-                return;
-            }
-            if (!original.equals(BatchFingerprint.NONE)) {
-                noteCopied(first.sourceEpoch());
-            }
-        } else if (fetched.highWatermark() < end()) {
-            step = Call.CHECK_END;
-            return;
-        } else if (!confirmsGap(fetched)) {
-            return;
-        }
-        tail = BatchFingerprint.NONE;
-        emptyFetches = 0;
-        sourceEnd = fetched.highWatermark();
-        step = Call.FETCH;
-    }
-
     private void accept(Fetched fetched) {
-        shortSinceMs = NEVER;
+        verification.onInRange(fetched);
         if (fetched.highWatermark() < fetchOffset) {
             // A new leader learns the high watermark only when its followers have fetched.
             obstacle = notCommitted();
@@ -302,7 +259,16 @@ final class PartitionCopy {
                             .formatted(fetchOffset));
             return;
         }
-        CopiedBatches batches = rewrite(fetched.records(), fetchOffset);
+        if (firstEnd < 0 || isUntouched()) {
+            firstEnd = fetched.highWatermark();
+        }
+        if (!isAdmitted && isUntouched() && isFarBehind()) {
+            isVerified = true;
+            sourceEnd = firstEnd;
+            obstacle = null;
+            return;
+        }
+        RewrittenBatches batches = rewrite(fetched.records(), fetchOffset);
         if (batches == null) {
             batches = trailingGap(fetched);
         }
@@ -318,7 +284,8 @@ final class PartitionCopy {
             unwritten.add(batches);
             fetchOffset = batches.end();
             gapEnd = -1;
-            emptyFetches = 0;
+            isLastSuspect = verification.mayBeRecreated();
+            verifyBeforeSuspect();
         }
         isVerified = true;
         sourceStart = fetched.logStart();
@@ -329,16 +296,25 @@ final class PartitionCopy {
         }
     }
 
+    /// Keeps the fetched batches, so that a copier whose fetches are always far apart still
+    /// advances.
+    private void verifyBeforeSuspect() {
+        if (isLastSuspect && unwritten.size() == 1) {
+            isLastSuspect = false;
+            verification.continueAt(Call.READ_TAIL);
+        }
+    }
+
     /// Returns an empty batch if the source ends with offsets that have no records.
-    private @Nullable CopiedBatches trailingGap(Fetched fetched) {
+    private @Nullable RewrittenBatches trailingGap(Fetched fetched) {
         if (gapEnd >= 0) {
             return fetched.isFirst() && fetched.highWatermark() >= gapEnd
-                    ? CopiedBatches.gapUntil(gapEnd)
+                    ? RewrittenBatches.gapUntil(gapEnd)
                     : null;
         }
         if (fetched.highWatermark() == fetchOffset) {
             return unwritten.isEmpty() && end() < fetchOffset
-                    ? CopiedBatches.gapUntil(fetchOffset)
+                    ? RewrittenBatches.gapUntil(fetchOffset)
                     : null;
         }
         // Only the high watermark of an earlier response is sure to be older than this read.
@@ -351,12 +327,14 @@ final class PartitionCopy {
 
     /// Counts a response without a batch below the high watermark, and returns whether compaction
     /// explains it.
-    private boolean confirmsGap(Fetched fetched) {
+    boolean confirmsGap(Fetched fetched) {
         if (!fetched.isFirst()
                 || fetched.records().isReadable()
                 || ++emptyFetches < EMPTY_FETCHES_FOR_GAP) {
             return false;
         }
+        emptyFetches = 0;
+        Call step = verification.step();
         if (step == Call.READ_TAIL) {
             // A crash can leave an empty segment after a copied gap, whatever the cleanup policy.
             return true;
@@ -369,28 +347,28 @@ final class PartitionCopy {
         return topic.isCompacted();
     }
 
+    /// Whether the source has withheld records that must exist, as it does if a remote read times
+    /// out.
+    boolean isSlowToRead() {
+        return emptyFetches > 0 && !isCompacted();
+    }
+
     private boolean mayHaveMissedTombstones() {
         return topic.isCompacted()
                 && clock.wallMs() - Math.max(beganMs, caughtUpMs()) > topic.tombstoneRetentionMs();
     }
 
-    private @Nullable CopiedBatches rewrite(ByteBuf records, long from) {
-        return CopiedBatches.rewrite(records, from, route(Call.FETCH).epoch(), topic.mirror());
+    @Nullable RewrittenBatches rewrite(ByteBuf records, long from) {
+        return RewrittenBatches.rewrite(records, from, route(Call.FETCH).epoch(), topic.mirror());
     }
 
     void onWritten() {
-        CopiedBatches written = unwritten.remove();
+        RewrittenBatches written = unwritten.remove();
         position = new CopyWrite(position.leaderEpoch(), written.end());
         probeAtMs = clock.monotonicMs() + PROBE_INTERVAL_MS;
-        noteCopied(written.sourceEpoch());
+        verification.onCopied(written.sourceEpoch());
+        verifyBeforeSuspect();
         onProgress();
-    }
-
-    private void noteCopied(int sourceEpoch) {
-        if (sourceEpoch >= 0) {
-            copiedEpoch = sourceEpoch;
-            copiedEpochEnd = end();
-        }
     }
 
     private void onProgress() {
@@ -426,7 +404,7 @@ final class PartitionCopy {
         restart();
     }
 
-    private void halt(String reason) {
+    void halt(String reason) {
         abandon("Partition %s: %s".formatted(id, reason));
     }
 
@@ -443,7 +421,9 @@ final class PartitionCopy {
         isVerified = false;
         gapEnd = -1;
         emptyFetches = 0;
-        step = Call.READ_START;
+        isAdmitted = false;
+        isLastSuspect = false;
+        verification.continueAt(Call.READ_START);
     }
 
     /// The offset that a request names.
@@ -460,7 +440,8 @@ final class PartitionCopy {
                 haltReason != null
                         ? haltReason
                         : obstacle != null ? obstacle : isTrimDue() ? trimFailure : null;
-        return new CopyProgress(end(), sourceEnd, caughtUpMs(), isVerified && !isTrimDue(), reason);
+        long next = end() == 0 && isFarBehind() ? sourceStart : end();
+        return new CopyProgress(next, sourceEnd, caughtUpMs(), isVerified && !isTrimDue(), reason);
     }
 
     long caughtUpMs() {
@@ -469,18 +450,26 @@ final class PartitionCopy {
 
     int bufferedBytes() {
         int bytes = 0;
-        for (CopiedBatches batches : unwritten) {
+        for (RewrittenBatches batches : unwritten) {
             bytes += batches.bytes().capacity();
         }
         return bytes;
     }
 
-    private long end() {
+    long end() {
         return position.endOffset();
     }
 
-    private boolean hasBegun() {
-        return end() > 0;
+    long sourceStart() {
+        return sourceStart;
+    }
+
+    boolean isCompacted() {
+        return topic.isCompacted();
+    }
+
+    private boolean isUntouched() {
+        return end() == 0 && unwritten.isEmpty();
     }
 
     private boolean hasRecords() {
@@ -511,8 +500,8 @@ final class PartitionCopy {
         return unwritten.element().bytes();
     }
 
-    int copiedEpoch() {
-        return copiedEpoch;
+    Verification verification() {
+        return verification;
     }
 
     /// When the partition last had its turn in a fetch.

@@ -11,12 +11,12 @@ import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.TopicPartition;
-import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,9 +32,15 @@ import org.jspecify.annotations.Nullable;
 /// the total does not depend on the number of partitions.
 @OwnedBy("the command's event loop")
 public final class RecordCopier implements AutoCloseable {
-    /// The budget for one round of fetches, and also for the records that wait to be committed. The
-    /// round that fills the latter may exceed it.
-    private static final int BUDGET_BYTES = 8 << 20;
+    /// The budget for records that wait to be committed. The round of fetches that fills it may
+    /// exceed it.
+    private static final int BUFFER_BYTES = 8 << 20;
+
+    /// The budget for one round of fetches, which the brokers that have work share.
+    private static final int ROUND_BYTES = 16 << 20;
+
+    /// A response has room for the last batches of only a few partitions.
+    private static final int TAILS_PER_FETCH = 64;
 
     private static final int FETCH_BYTES_MAX = 3 << 20;
     private static final long TICK_MS = 100;
@@ -49,14 +55,34 @@ public final class RecordCopier implements AutoCloseable {
     private static final VersionCap WITHOUT_TOPIC_IDS =
             api -> api.key() == ApiKey.FETCH ? 12 : api.highestStableVersion();
 
-    private record Destination(Call call, PeerAddress broker, boolean hasTopicIds) {}
+    private record Destination(Call call, PeerAddress broker, boolean hasTopicIds) {
+        static Destination of(Call call, PartitionCopy copy) {
+            Route route = copy.route(call);
+            return new Destination(call, route.broker(), !route.topicId().isZero());
+        }
+    }
 
     private static final class Connection {
         final PeerChannel channel;
+        final Set<PartitionCopy> queued = new LinkedHashSet<>();
         long readyAtMs = Long.MIN_VALUE;
+        int fetchBytesMax = FETCH_BYTES_MAX;
 
         Connection(PeerChannel channel) {
             this.channel = channel;
+        }
+
+        boolean hasWork() {
+            return readyAtMs == Long.MAX_VALUE || !queued.isEmpty();
+        }
+
+        /// Old Kafka releases never serve a fetch that exceeds the quota of a whole window.
+        void adaptFetchSize(boolean isWithheld) {
+            fetchBytesMax =
+                    Math.clamp(
+                            isWithheld ? fetchBytesMax / 2 : fetchBytesMax * 9L / 8,
+                            1 << 10,
+                            FETCH_BYTES_MAX);
         }
     }
 
@@ -69,8 +95,10 @@ public final class RecordCopier implements AutoCloseable {
     private final Map<Destination, Connection> connections = new LinkedHashMap<>();
     private final Map<RemoteCluster, Long> refreshAtMs = new HashMap<>();
     private final Set<PartitionCopy> halted = new HashSet<>();
+    private final Set<PartitionCopy> buffering = new HashSet<>();
     private SortedMap<TopicPartition, PartitionCopy> partitions = new TreeMap<>();
     private @Nullable ScheduledTask timer;
+    private int bufferBytesPerBroker;
     private long copiedBytes;
     private boolean closed;
 
@@ -104,7 +132,12 @@ public final class RecordCopier implements AutoCloseable {
                                 : new PartitionCopy(id, topic, clock));
             }
         }
-        halted.removeIf(copy -> !copy.equals(partitions.get(copy.id())));
+        previous.forEach((id, copy) -> {
+            if (!copy.equals(partitions.get(id))) {
+                copy.abandon("The topic is no longer copied");
+                halted.remove(copy);
+            }
+        });
         followLeaders();
     }
 
@@ -134,82 +167,138 @@ public final class RecordCopier implements AutoCloseable {
     }
 
     private void followLeaders() {
-        partitions.values().forEach(copy -> copy.follow(source.view(), target.view()));
-        dispatchIn(0);
+        var targets = new HashSet<PeerAddress>();
+        for (PartitionCopy copy : partitions.values()) {
+            copy.follow(source.view(), target.view());
+            if (copy.hasLeaders()) {
+                targets.add(copy.route(Call.WRITE).broker());
+            }
+        }
+        bufferBytesPerBroker = BUFFER_BYTES / Math.max(1, targets.size());
+        // The tick queues the partitions again, for their current leaders.
+        connections.values().forEach(connection -> connection.queued.clear());
+        tickIn(0);
     }
 
-    private void dispatchIn(long delayMs) {
+    private void tickIn(long delayMs) {
         if (timer != null) {
             timer.cancel();
         }
-        timer = closed ? null : source.loop().schedule(delayMs, this::dispatch);
+        timer = closed ? null : source.loop().schedule(delayMs, this::tick);
     }
 
-    private void dispatch() {
-        dispatchIn(TICK_MS);
-        long nowMs = clock.monotonicMs();
-        var sources = new HashSet<PeerAddress>();
-        var buffered = new HashMap<PeerAddress, Integer>();
-        for (PartitionCopy copy : partitions.values()) {
-            if (copy.hasLeaders()) {
-                sources.add(copy.route(Call.FETCH).broker());
-                buffered.merge(copy.route(Call.WRITE).broker(), copy.bufferedBytes(), Integer::sum);
-            }
-        }
-        long roundBytes =
-                bytesPerSecond == 0 ? BUDGET_BYTES : Math.min(BUDGET_BYTES, bytesPerSecond / 2);
-        int fetchBytes = Math.clamp(roundBytes / Math.max(1, sources.size()), 1, FETCH_BYTES_MAX);
-        dueCalls(buffered, nowMs).forEach((to, due) -> send(to, due, fetchBytes, nowMs));
+    /// Finds the calls that time has made due. A response queues only its own partitions.
+    private void tick() {
+        tickIn(TICK_MS);
+        enqueue(partitions.values());
+        enqueue(FirstCopies.admit(partitions.values()));
+        dispatch();
+        closeIdleConnections(clock.monotonicMs());
         if (partitions.values().stream().anyMatch(PartitionCopy::needsMetadata)) {
             refresh(source);
             refresh(target);
         }
-        closeIdleConnections(nowMs);
     }
 
-    /// @param buffered the bytes that wait for each leader of the target
-    private Map<Destination, List<PartitionCopy>> dueCalls(
-            Map<PeerAddress, Integer> buffered, long nowMs) {
+    private void enqueue(Collection<PartitionCopy> copies) {
+        long nowMs = clock.monotonicMs();
+        for (PartitionCopy copy : copies) {
+            for (Call call : CALLS) {
+                if (copy.needs(call, nowMs)) {
+                    connections
+                            .computeIfAbsent(Destination.of(call, copy), this::connect)
+                            .queued
+                            .add(copy);
+                }
+            }
+            if (copy.bufferedBytes() > 0) {
+                buffering.add(copy);
+            }
+        }
+    }
+
+    private void dispatch() {
+        long nowMs = clock.monotonicMs();
         boolean isWithinRate =
                 bytesPerSecond == 0
                         || rate.waitMs(0, (double) bytesPerSecond, clock.nanoTime()) == 0;
-        var due = new LinkedHashMap<Destination, List<PartitionCopy>>();
-        for (PartitionCopy copy : partitions.values()) {
-            boolean mayFetch =
-                    isWithinRate
-                            && copy.hasLeaders()
-                            && buffered.getOrDefault(copy.route(Call.WRITE).broker(), 0)
-                                    < BUDGET_BYTES / buffered.size();
-            for (Call call : CALLS) {
-                if (copy.needs(call, nowMs) && (mayFetch || !call.readsNewRecords())) {
-                    Route route = copy.route(call);
-                    var to =
-                            new Destination(
-                                    call, route.broker(), !route.topicId().equals(Uuid.ZERO));
-                    due.computeIfAbsent(to, _ -> new ArrayList<>()).add(copy);
+        Set<PeerAddress> full = fullTargets();
+        connections.forEach((to, connection) -> {
+            if (nowMs >= connection.readyAtMs && (isWithinRate || !to.call.readsNewRecords())) {
+                List<PartitionCopy> due = takeDue(to.call, connection.queued, full, nowMs);
+                if (!due.isEmpty()) {
+                    send(to.call, connection, due, nowMs);
                 }
+            }
+        });
+    }
+
+    /// Returns the leaders of the target that have used up their share of the buffer.
+    private Set<PeerAddress> fullTargets() {
+        buffering.removeIf(copy -> copy.bufferedBytes() == 0);
+        var buffered = new HashMap<PeerAddress, Integer>();
+        for (PartitionCopy copy : buffering) {
+            buffered.merge(copy.route(Call.WRITE).broker(), copy.bufferedBytes(), Integer::sum);
+        }
+        buffered.values().removeIf(bytes -> bytes < bufferBytesPerBroker);
+        return buffered.keySet();
+    }
+
+    private static List<PartitionCopy> takeDue(
+            Call call, Set<PartitionCopy> queued, Set<PeerAddress> full, long nowMs) {
+        int limit =
+                call == Call.READ_TAIL || call == Call.COMPARE ? TAILS_PER_FETCH : queued.size();
+        var due = new ArrayList<PartitionCopy>();
+        for (var each = queued.iterator(); each.hasNext() && due.size() < limit; ) {
+            PartitionCopy copy = each.next();
+            if (!copy.needs(call, nowMs)) {
+                each.remove();
+            } else if (!call.readsNewRecords() || !full.contains(copy.route(Call.WRITE).broker())) {
+                each.remove();
+                due.add(copy);
             }
         }
         return due;
     }
 
-    private void send(Destination to, List<PartitionCopy> due, int fetchBytes, long nowMs) {
-        Connection connection = connections.computeIfAbsent(to, this::connect);
-        if (nowMs < connection.readyAtMs) {
-            return;
-        }
+    private void send(Call call, Connection connection, List<PartitionCopy> due, long nowMs) {
         connection.readyAtMs = Long.MAX_VALUE;
+        List<PartitionCopy> withTurn = due.stream().filter(PartitionCopy::hasTurn).toList();
         Exchange.Listener listener =
                 (throttleMs, recordBytes) -> {
-                    long earliestMs = to.call == Call.POLL ? nowMs + POLL_INTERVAL_MS : nowMs;
+                    long earliestMs = call == Call.POLL ? nowMs + POLL_INTERVAL_MS : nowMs;
                     connection.readyAtMs = Math.max(earliestMs, clock.monotonicMs() + throttleMs);
-                    count(to.call, recordBytes);
+                    connection.adaptFetchSize(throttleMs > 0 && recordBytes == 0);
+                    count(call, recordBytes);
                     due.forEach(this::reportHalt);
-                    dispatchIn(0);
+                    // A channel may fail a request while it is being dispatched.
+                    var _ = source.loop().schedule(0, () -> continueWith(due, withTurn));
                 };
+        int bytes = Math.min(fetchBytes(call), connection.fetchBytesMax);
+        new Exchange(call, due, connection.channel, listener).start(bytes, clock.wallMs());
+    }
+
+    private void continueWith(List<PartitionCopy> served, List<PartitionCopy> hadTurn) {
+        if (closed) {
+            return;
+        }
+        enqueue(served);
+        if (!hadTurn.stream().allMatch(PartitionCopy::hasTurn)) {
+            enqueue(FirstCopies.admit(partitions.values()));
+        }
+        dispatch();
+    }
+
+    private int fetchBytes(Call call) {
+        long brokers =
+                connections.entrySet().stream()
+                        .filter(each -> each.getKey().call == call && each.getValue().hasWork())
+                        .count();
+        long roundBytes =
+                bytesPerSecond == 0 ? ROUND_BYTES : Math.min(ROUND_BYTES, bytesPerSecond / 2);
+        int bytes = Math.clamp(roundBytes / brokers, 1, FETCH_BYTES_MAX);
         // Polls and checks get a fraction of the budget: a partition with more moves on to FETCH.
-        int bytes = to.call == Call.FETCH ? fetchBytes : Math.ceilDiv(fetchBytes, 4);
-        new Exchange(to.call, due, connection.channel, listener).start(bytes, clock.wallMs());
+        return call == Call.FETCH ? bytes : Math.ceilDiv(bytes, 4);
     }
 
     private Connection connect(Destination to) {
@@ -258,7 +347,9 @@ public final class RecordCopier implements AutoCloseable {
         connections
                 .values()
                 .removeIf(connection -> {
-                    boolean isIdle = connection.readyAtMs < nowMs - IDLE_CONNECTION_MS;
+                    boolean isIdle =
+                            !connection.hasWork()
+                                    && connection.readyAtMs < nowMs - IDLE_CONNECTION_MS;
                     if (isIdle) {
                         connection.channel.close();
                     }

@@ -32,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Two brokers with one topic. As a source, they accept only the request versions of Kafka 2.1.
+/// Thirty brokers with one topic. As a source, they accept only the request versions of Kafka 2.1.
 final class FakeBrokers {
     static final String TOPIC = "orders";
     static final String CLUSTER_ID = "cluster";
@@ -43,6 +43,9 @@ final class FakeBrokers {
     int throttleMs;
     ErrorCode writeError = ErrorCode.NONE;
     boolean losesNextWrite;
+    int quotaWindowBytes = Integer.MAX_VALUE;
+    int remoteReadMs;
+    int fetchedPartitions;
     int fetches;
     long fetchedBytes;
 
@@ -89,7 +92,7 @@ final class FakeBrokers {
                                     .leaderEpoch(log(i).epoch));
         }
         var response = new MetadataResponse().clusterId(CLUSTER_ID).topics(List.of(topic));
-        for (int id = 0; id < 2; id++) {
+        for (int id = 0; id < 30; id++) {
             response.brokers()
                     .add(
                             new MetadataResponse.MetadataResponseBroker()
@@ -111,22 +114,30 @@ final class FakeBrokers {
             FakeLog log = log(asked.partition());
             var result = new FetchResponse.PartitionData().partitionIndex(asked.partition());
             topic.partitions().add(result);
+            fetchedPartitions++;
             if (asked.currentLeaderEpoch() != log.epoch) {
                 result.errorCode(ErrorCode.FENCED_LEADER_EPOCH.code());
             } else if (asked.fetchOffset() < log.start || asked.fetchOffset() > log.end) {
                 result.errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code());
             } else {
                 ByteBuf records =
-                        log.read(
-                                asked.fetchOffset(),
-                                Math.min(asked.partitionMaxBytes(), request.maxBytes() - bytes),
-                                bytes == 0);
+                        request.maxWaitMs() < remoteReadMs
+                                ? Unpooled.EMPTY_BUFFER
+                                : log.read(
+                                        asked.fetchOffset(),
+                                        Math.min(
+                                                asked.partitionMaxBytes(),
+                                                request.maxBytes() - bytes),
+                                        bytes == 0);
                 bytes += records.readableBytes();
                 result.highWatermark(log.highWatermark())
                         .lastStableOffset(log.highWatermark())
                         .logStartOffset(log.start)
                         .records(new BufferedRecords(records));
             }
+        }
+        if (bytes > quotaWindowBytes) {
+            return new FetchResponse().throttleTimeMs(100);
         }
         fetchedBytes += bytes;
         return new FetchResponse().responses(List.of(topic));

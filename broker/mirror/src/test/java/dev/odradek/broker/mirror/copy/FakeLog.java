@@ -21,6 +21,7 @@ final class FakeLog {
     int epoch;
     long start;
     long end;
+    boolean sendsPartialBatches;
     long highWatermarkMax = Long.MAX_VALUE;
 
     /// Reads below this offset return nothing, as from unavailable remote storage.
@@ -77,6 +78,9 @@ final class FakeLog {
                     && batch.lastOffset() < highWatermark()) {
                 if (out.readableBytes() + batch.sizeBytes() > bytesMax
                         && (out.isReadable() || !atLeastOne)) {
+                    if (sendsPartialBatches) {
+                        out.writeBytes(batch.slice(), Math.max(0, bytesMax - out.readableBytes()));
+                    }
                     break;
                 }
                 out.writeBytes(batch.slice());
@@ -89,7 +93,7 @@ final class FakeLog {
     List<String> records() {
         var records = new ArrayList<String>();
         for (RecordBatchView batch : batches) {
-            try (var record = CopiedBatches.records(batch)) {
+            try (var record = RewrittenBatches.records(batch)) {
                 while (record.next()) {
                     if (record.offset() >= start) {
                         records.add(

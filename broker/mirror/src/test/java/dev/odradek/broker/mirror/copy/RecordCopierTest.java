@@ -11,6 +11,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.RecordBatchView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,9 @@ class RecordCopierTest {
     /// Redpanda 28417.
     @Test
     void onePartitionCopiesMegabytesPerRoundTrip() {
+        for (int i = 0; i < 30; i++) {
+            source.log(i).leader = i;
+        }
         start();
         fill(original, 24);
         tasks.runForMs(20 * FakeBrokers.ROUND_TRIP_MS);
@@ -78,7 +82,7 @@ class RecordCopierTest {
         RecordCopier copier = start();
         original.epoch++;
         original.highWatermarkMax = 0;
-        tasks.runForMs(3 * PartitionCopy.SHORT_SOURCE_GRACE_MS);
+        tasks.runForMs(3 * Verification.SHORT_SOURCE_GRACE_MS);
         assertThat(progress(copier).matches(2)).isFalse();
         assertThat(progress(copier).obstacle()).contains("not yet committed offset 1");
         original.append("c").highWatermarkMax = Long.MAX_VALUE;
@@ -271,6 +275,126 @@ class RecordCopierTest {
         assertThat(source.fetches).isEqualTo(3);
     }
 
+    @Test
+    void shrinksFetchesThatExceedTheQuota() {
+        source.quotaWindowBytes = MIB / 2;
+        fill(original, 4);
+        assertComplete(start());
+    }
+
+    @Test
+    void waitsForSlowTieredStorage() {
+        source.remoteReadMs = 2_000;
+        original.append("a");
+        start().close();
+        original.append("b");
+        assertComplete(start());
+    }
+
+    @Test
+    void partialBatchDoesNotCountAsBeingServed() {
+        bytesPerSecond = MIB;
+        fill(original, 12);
+        source.log(1).append("x".repeat(MIB)).sendsPartialBatches = true;
+        start();
+        assertThat(target.log(1).end).isEqualTo(1);
+    }
+
+    @Test
+    void verifiesLargeBatchesWithoutNamingAllPartitionsInEachFetch() {
+        for (int i = 0; i < 300; i++) {
+            source.log(i).append("x".repeat(33 << 10));
+        }
+        start().close();
+        assertComplete(start());
+        assertThat(target.fetchedPartitions).isLessThan(300 * 64);
+    }
+
+    @Test
+    void haltsWhenTheTopicIsRecreatedAndRefilledBetweenTwoFetches() {
+        original.append("a");
+        start();
+        source.throttleMs = 2_000;
+        tasks.runForMs(500);
+        source.throttleMs = 0;
+        source.logs.set(0, new FakeLog().append("x").append("y"));
+        assertHalts("differ from the copy", "0=a");
+    }
+
+    @Test
+    void advancesWhenAllFetchesAreFarApart() {
+        bytesPerSecond = MIB / 12;
+        fill(original, 1);
+        assertComplete(start());
+    }
+
+    @Test
+    void newCopierWaitsForAStaleHighWatermark() {
+        tombstoneRetentionMs = 60_000;
+        original.append("a").append("b");
+        start().close();
+        original.append("c").leader = 1;
+        original.epoch++;
+        original.highWatermarkMax = 1;
+        RecordCopier copier = start();
+        tasks.runForMs(3 * Verification.SHORT_SOURCE_GRACE_MS);
+        assertThat(progress(copier).isVerified()).isFalse();
+        assertThat(progress(copier).lag()).isEqualTo(-1);
+        original.highWatermarkMax = Long.MAX_VALUE;
+        assertComplete(copier);
+    }
+
+    @Test
+    void longFirstCopyOutrunsRetention() {
+        addLongPartitions(8);
+        source.log(8).append("short");
+        RecordCopier copier = start();
+        assertThat(target.log(8).end).isEqualTo(1);
+        assertThat(copier.progress().values())
+                .allMatch(each -> each.lag() >= 0 && each.obstacle() == null);
+        source.logs.subList(0, 8).forEach(log -> log.start = 5_000);
+        assertAllComplete(copier);
+    }
+
+    @Test
+    void firstCopyOfCompactedTopicMayOutlastTombstoneRetention() {
+        tombstoneRetentionMs = 20_000;
+        addLongPartitions(8);
+        source.logs.forEach(log -> log.batches.remove(35));
+        assertAllComplete(start());
+    }
+
+    @Test
+    void blockedPartitionGivesUpItsTurn() {
+        addLongPartitions(2);
+        start();
+        original.readableFrom = Long.MAX_VALUE;
+        tasks.runForMs(30_000);
+        assertThat(copy.end).isLessThan(original.end);
+        assertThat(target.log(1).end).isEqualTo(source.log(1).end);
+    }
+
+    @Test
+    void unreadableEmptyCopiesDoNotKeepTheTurnAmongThemselves() {
+        addLongPartitions(8);
+        source.logs.subList(0, 7).forEach(log -> log.readableFrom = Long.MAX_VALUE);
+        start();
+        tasks.runForMs(30_000);
+        assertThat(target.log(7).end).isEqualTo(source.log(7).end);
+    }
+
+    @Test
+    void partitionThatNeverCatchesUpGivesUpItsTurn() {
+        addLongPartitions(2);
+        start();
+        for (int i = 0; i < 8; i++) {
+            appendManyRecords(original);
+            tasks.runForMs(5_000);
+        }
+        assertThat(copy.end).isLessThan(original.end);
+        assertThat(target.log(1).end).isEqualTo(source.log(1).end);
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void twoCopiersSurviveElectionsAndLostWrites(long seed) {
@@ -311,6 +435,28 @@ class RecordCopierTest {
         tasks.runForMs(2 * tombstoneRetentionMs);
     }
 
+    /// Each takes about nine seconds to copy.
+    private void addLongPartitions(int count) {
+        bytesPerSecond = 20_000;
+        for (int i = 0; i < count; i++) {
+            appendManyRecords(source.log(i));
+        }
+    }
+
+    private static void appendManyRecords(FakeLog log) {
+        for (int i = 0; i < 40; i++) {
+            log.append(Collections.nCopies(500, "x").toArray(String[]::new));
+        }
+    }
+
+    private void assertAllComplete(RecordCopier copier) {
+        tasks.runForMs(100_000);
+        assertComplete(copier);
+        assertThat(copier.progress())
+                .allSatisfy((id, each) ->
+                        assertThat(each.matches(source.log(id.partition()).end)).isTrue());
+    }
+
     private static void fill(FakeLog log, int mebibytes) {
         for (int i = 0; i < 8 * mebibytes; i++) {
             log.append("x".repeat(MIB / 8 - 100));
@@ -332,7 +478,7 @@ class RecordCopierTest {
     }
 
     private void assertHalts(String reason, String... keptRecords) {
-        tasks.runForMs(2 * PartitionCopy.SHORT_SOURCE_GRACE_MS);
+        tasks.runForMs(2 * Verification.SHORT_SOURCE_GRACE_MS);
         assertThat(halts).singleElement().asString().contains("orders-0", reason);
         assertThat(copy.records()).containsExactly(keptRecords);
     }

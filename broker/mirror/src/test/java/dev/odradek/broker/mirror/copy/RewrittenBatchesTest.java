@@ -17,7 +17,7 @@ import io.netty.buffer.Unpooled;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-class CopiedBatchesTest {
+class RewrittenBatchesTest {
     private static final TopicMirror MIRROR = TopicMirror.copying("cluster", Uuid.ZERO, -1, 42, 0);
 
     private final FakeLog source = new FakeLog();
@@ -94,8 +94,8 @@ class CopiedBatchesTest {
     }
 
     private FakeLog rewrite(long from) {
-        CopiedBatches batches =
-                CopiedBatches.rewrite(source.read(from, 1_000, true), from, 0, MIRROR);
+        RewrittenBatches batches =
+                RewrittenBatches.rewrite(source.read(from, 1_000, true), from, 0, MIRROR);
         FakeLog copy = new FakeLog().add(Objects.requireNonNull(batches).bytes());
         assertThat(copy.batches).allMatch(RecordBatchView::isCrcValid);
         return copy;

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 /// @param end the offset after the last batch
 /// @param sourceEpoch the source's leader epoch of the last batch, or -1
 /// @param hasGaps whether the source has removed records in their range
-record CopiedBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGaps) {
+record RewrittenBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGaps) {
     /// Applies to the few batches that must be decompressed in memory.
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
     /// Returns an empty batch that moves the end of the log to `end`.
-    static CopiedBatches gapUntil(long end) {
+    static RewrittenBatches gapUntil(long end) {
         ByteBuf bytes = Unpooled.buffer(BatchLayout.HEADER_BYTES);
         writeEmpty(end - 1, bytes);
-        return new CopiedBatches(bytes, end, BatchLayout.NO_LEADER_EPOCH, true);
+        return new RewrittenBatches(bytes, end, BatchLayout.NO_LEADER_EPOCH, true);
     }
 
     /// Rewrites the records at and after `from`, up to the first batch that is invalid or
@@ -37,7 +37,7 @@ record CopiedBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGaps) 
     ///   send its successor's batches (KAFKA-18723), which would hide a truncation
     /// @return null if there is no such record
     /// @throws MalformedBatchException if the first batch is invalid
-    static @Nullable CopiedBatches rewrite(
+    static @Nullable RewrittenBatches rewrite(
             ByteBuf records, long from, int leaderEpoch, TopicMirror mirror) {
         if (!records.isReadable()) {
             return null;
@@ -69,7 +69,7 @@ record CopiedBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGaps) 
             epoch = batch.partitionLeaderEpoch();
         }
         if (out.isReadable()) {
-            return new CopiedBatches(out, end, epoch, hasGaps);
+            return new RewrittenBatches(out, end, epoch, hasGaps);
         }
         if (defect != null || scanner.end() == BatchScanner.End.MALFORMED) {
             throw new MalformedBatchException(

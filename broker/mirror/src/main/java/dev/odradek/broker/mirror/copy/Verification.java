@@ -1,0 +1,156 @@
+package dev.odradek.broker.mirror.copy;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.wire.record.RecordBatchView;
+
+/// Verifies that the source continues the history of one partition's copy, and halts the copy if it
+/// does not. Its steps are the calls before [Call#FETCH].
+final class Verification {
+    /// A deposed leader also looks too short, until the metadata names its successor.
+    static final long SHORT_SOURCE_GRACE_MS = 30_000;
+
+    /// Longer than a poll, and too short to delete a topic, create it and fill it again.
+    private static final long UNOBSERVED_MS_MAX = 1_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final PartitionCopy copy;
+    private final Clock clock;
+    private Call step = Call.READ_START;
+    private BatchFingerprint tail = BatchFingerprint.NONE;
+    private long shortSinceMs = NEVER;
+    private long observedMs;
+    private boolean mayBeRecreated;
+
+    // The source's last leader epoch that is known to be in the copy, and how far it is copied.
+    private int copiedEpoch = -1;
+    private long copiedEpochEnd;
+
+    Verification(PartitionCopy copy, Clock clock) {
+        this.copy = copy;
+        this.clock = clock;
+    }
+
+    Call step() {
+        return step;
+    }
+
+    void continueAt(Call next) {
+        step = next;
+        if (next == Call.READ_TAIL && copy.end() == 0) {
+            pass();
+        }
+    }
+
+    void readTail(Fetched fetched) {
+        RecordBatchView last = fetched.firstBatch();
+        if (last != null) {
+            onTail(fetched.logStart(), BatchFingerprint.of(last.slice(), copy.end()));
+        } else if (fetched.highWatermark() >= copy.end() && copy.confirmsGap(fetched)) {
+            onTail(fetched.logStart(), BatchFingerprint.NONE);
+        }
+    }
+
+    private void onTail(long logStart, BatchFingerprint last) {
+        copy.onTargetStart(logStart);
+        tail = last;
+        if (isOvertaken()) {
+            copy.halt(
+                    "offsets %s to %s were deleted on the source before they were copied"
+                            .formatted(copy.end(), copy.sourceStart() - 1));
+        } else if (copiedEpoch >= 0 && copiedEpochEnd <= copy.end()) {
+            step = Call.CHECK_EPOCH;
+        } else {
+            onEpochEnd(-1);
+        }
+    }
+
+    private boolean isOvertaken() {
+        return copy.sourceStart() > copy.end();
+    }
+
+    /// @param epochEnd where [#copiedEpoch] ends on the source, or -1 if that is unknown
+    void onEpochEnd(long epochEnd) {
+        if (epochEnd >= 0 && epochEnd < copiedEpochEnd) {
+            copy.halt(
+                    "the source was truncated to offset %s, but the copy ends at offset %s"
+                            .formatted(epochEnd, copy.end()));
+        } else if (copy.sourceStart() < copy.end()) {
+            step = Call.COMPARE;
+        } else {
+            pass();
+        }
+    }
+
+    void compare(Fetched fetched) {
+        RecordBatchView batch = fetched.firstBatch();
+        if (batch != null) {
+            RewrittenBatches first = requireNonNull(copy.rewrite(batch.slice(), 0));
+            var original = BatchFingerprint.of(first.bytes(), copy.end());
+            if (tail.contradicts(original)) {
+                copy.halt(
+                        "the source's records before offset %s differ from the copy"
+                                .formatted(copy.end()));
+                return;
+            }
+            if (!original.equals(BatchFingerprint.NONE)) {
+                onCopied(first.sourceEpoch());
+            }
+            pass();
+        } else if (fetched.highWatermark() < copy.end()) {
+            step = Call.CHECK_END;
+        } else if (copy.confirmsGap(fetched)) {
+            pass();
+        }
+    }
+
+    private void pass() {
+        step = Call.FETCH;
+        tail = BatchFingerprint.NONE;
+        observedMs = clock.monotonicMs();
+        mayBeRecreated = false;
+    }
+
+    void onOutOfRange(Call call) {
+        if (call == Call.READ_TAIL) {
+            onTail(copy.end(), BatchFingerprint.NONE);
+            return;
+        }
+        // If the offset has expired instead, the next attempt finds a new log start.
+        shortSinceMs = Math.min(shortSinceMs, clock.monotonicMs());
+        if (clock.monotonicMs() - shortSinceMs >= SHORT_SOURCE_GRACE_MS) {
+            copy.halt("the source is shorter than the copy, which ends at offset " + copy.end());
+        } else {
+            copy.retry("The source does not have offset " + copy.offset(call));
+        }
+    }
+
+    void onInRange(Fetched fetched) {
+        resetGrace();
+        long nowMs = clock.monotonicMs();
+        mayBeRecreated |= !fetched.hasTopicId() && nowMs - observedMs > UNOBSERVED_MS_MAX;
+        observedMs = nowMs;
+    }
+
+    void resetGrace() {
+        shortSinceMs = NEVER;
+    }
+
+    /// Whether another topic may have taken the name between two fetches, which causes no error.
+    boolean mayBeRecreated() {
+        return mayBeRecreated;
+    }
+
+    void onCopied(int sourceEpoch) {
+        if (sourceEpoch >= 0) {
+            copiedEpoch = sourceEpoch;
+            copiedEpochEnd = copy.end();
+        }
+    }
+
+    int copiedEpoch() {
+        return copiedEpoch;
+    }
+}
