@@ -49,11 +49,24 @@ record BatchFingerprint(long producerId, Map<Long, Integer> checksums) {
         return crc.getValue();
     }
 
-    boolean contradicts(BatchFingerprint other) {
-        if (checksums.isEmpty() || other.checksums.isEmpty()) {
+    /// Whether the source's batch cannot be the origin of this one, the last of a copy.
+    ///
+    /// @param original covers the last offset of the copy, unless it begins at or after `end`
+    /// @param rewritten `original` as it would be copied
+    boolean contradicts(RecordBatchView original, ByteBuf rewritten, long end) {
+        BatchFingerprint other = of(rewritten, end);
+        var batch = new RecordBatchView().wrap(rewritten, rewritten.readerIndex());
+        // The copy of a gap has neither records nor a producer.
+        if (equals(NONE) || (original.isControl() ? original : batch).baseOffset() >= end) {
             return false;
         }
-        return producerId != other.producerId
+        boolean isForeignControl = original.isControl() && !batch.isControl();
+        // Compaction keeps the last offset of a batch, except in the old formats.
+        boolean endsElsewhere =
+                original.magic() == BatchLayout.MAGIC && original.nextOffset() != end;
+        return isForeignControl
+                || endsElsewhere
+                || producerId != other.producerId
                 || checksums.entrySet().stream()
                         .anyMatch(own ->
                                 !own.getValue()

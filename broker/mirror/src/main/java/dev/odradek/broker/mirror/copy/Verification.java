@@ -88,14 +88,13 @@ final class Verification {
         RecordBatchView batch = fetched.firstBatch();
         if (batch != null) {
             RewrittenBatches first = requireNonNull(copy.rewrite(batch.slice(), 0));
-            var original = BatchFingerprint.of(first.bytes(), copy.end());
-            if (tail.contradicts(original)) {
+            if (tail.contradicts(batch, first.bytes(), copy.end())) {
                 copy.halt(
                         "the source's records before offset %s differ from the copy"
                                 .formatted(copy.end()));
                 return;
             }
-            if (!original.equals(BatchFingerprint.NONE)) {
+            if (first.end() == copy.end()) {
                 onCopied(first.sourceEpoch());
             }
             pass();

@@ -1,5 +1,6 @@
 package dev.odradek.broker.mirror.copy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,13 +47,8 @@ class RewrittenBatchesTest {
 
     @Test
     void keepsMarkersAndEmptiesOtherControlBatches() {
-        ByteBuf other = Unpooled.buffer();
-        try (var batch = new RecordBatchBuilder(other, Codec.NONE).baseOffset(1)) {
-            ControlRecords.append(batch, 0, ControlRecordType.LEADER_CHANGE, Unpooled.EMPTY_BUFFER);
-            batch.finish();
-        }
         source.add(ControlRecords.markerBatch(7, (short) 0, 0, new EndTxnMarker(false, 3)))
-                .add(other);
+                .add(foreignControl());
         FakeLog copy = rewrite(0);
         assertThat(copy.batches)
                 .extracting(RecordBatchView::isControl)
@@ -84,13 +80,52 @@ class RewrittenBatchesTest {
 
     @Test
     void fingerprintToleratesMissingRecordsButNotChangedOnes() {
-        BatchFingerprint whole = fingerprint(source.append("a", "b", "c"));
-        assertThat(whole.contradicts(fingerprint(new FakeLog().append("a", "b")))).isFalse();
-        assertThat(whole.contradicts(fingerprint(new FakeLog().append("a", "x")))).isTrue();
+        ByteBuf copied = batch(7, 2, "a", "b", "c");
+        assertThat(contradicts(copied, batch(7, 2, "a", "b"))).isFalse();
+        assertThat(contradicts(copied, batch(7, 2))).isFalse();
+        assertThat(contradicts(copied, batch(7, 2, "a", "x"))).isTrue();
     }
 
-    private static BatchFingerprint fingerprint(FakeLog log) {
-        return BatchFingerprint.of(log.read(0, 1, true), 3);
+    @Test
+    void emptiedBatchMustKeepItsProducerAndLastOffset() {
+        assertThat(contradicts(batch(7, 0, "a"), batch(8, 0))).isTrue();
+        assertThat(contradicts(batch(7, 0, "a"), batch(7, 1))).isTrue();
+    }
+
+    @Test
+    void foreignControlBatchContradictsACopiedRecord() {
+        assertThat(contradicts(batch(-1, 1, "a", "b"), foreignControl())).isTrue();
+        assertThat(contradicts(foreignControl(), foreignControl())).isFalse();
+    }
+
+    private static boolean contradicts(ByteBuf copied, ByteBuf original) {
+        var copy = Objects.requireNonNull(RewrittenBatches.rewrite(copied, 0, -1, MIRROR));
+        var again = Objects.requireNonNull(RewrittenBatches.rewrite(original, 0, -1, MIRROR));
+        return BatchFingerprint.of(copy.bytes(), copy.end())
+                .contradicts(new RecordBatchView().wrap(original, 0), again.bytes(), copy.end());
+    }
+
+    private static ByteBuf batch(long producerId, long lastOffset, String... values) {
+        ByteBuf bytes = Unpooled.buffer();
+        try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
+            if (producerId >= 0) {
+                batch.producer(producerId, (short) 0, 0);
+            }
+            for (String value : values) {
+                batch.append(1_000, null, value.getBytes(UTF_8));
+            }
+            batch.lastOffset(lastOffset).finish();
+        }
+        return bytes;
+    }
+
+    private static ByteBuf foreignControl() {
+        ByteBuf other = Unpooled.buffer();
+        try (var batch = new RecordBatchBuilder(other, Codec.NONE).baseOffset(1)) {
+            ControlRecords.append(batch, 0, ControlRecordType.LEADER_CHANGE, Unpooled.EMPTY_BUFFER);
+            batch.finish();
+        }
+        return other;
     }
 
     private FakeLog rewrite(long from) {
