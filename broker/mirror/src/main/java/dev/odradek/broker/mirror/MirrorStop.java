@@ -21,16 +21,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Makes mirrors writable. A stop that was interrupted is finished by running another, and copiers
 /// may keep running. Use an instance once, on the clusters' event loop.
 public final class MirrorStop {
-    private static final Logger LOG = LoggerFactory.getLogger(MirrorStop.class);
 
     /// @param topics the topics that were mirrors, and are now writable
     public record Result(
@@ -60,10 +58,16 @@ public final class MirrorStop {
 
     /// Stops the mirrors as they are, without the source.
     public CompletableFuture<Result> now() {
+        return now(_ -> {});
+    }
+
+    /// @param onAbort called once before each abort, because a stop that fails or is interrupted
+    ///   returns no list, and the next one cannot rebuild it
+    public CompletableFuture<Result> now(Consumer<OpenTransaction> onAbort) {
         return step(
                         "No mirror was stopped",
                         () -> MirroredTopics.read(target, pattern).thenAccept(this::choose))
-                .thenCompose(_ -> makeWritable())
+                .thenCompose(_ -> makeWritable(onAbort))
                 .thenApply(_ -> result());
     }
 
@@ -80,7 +84,7 @@ public final class MirrorStop {
                         step(
                                 "The mirrors are still read-only, and may no longer be copied",
                                 () -> remaining().thenCompose(copy::close)))
-                .thenCompose(_ -> makeWritable())
+                .thenCompose(_ -> makeWritable(_ -> {}))
                 .thenCompose(_ ->
                         step(
                                 "The topics are writable, but may be incomplete",
@@ -113,15 +117,17 @@ public final class MirrorStop {
                 });
     }
 
-    private CompletableFuture<?> makeWritable() {
+    private CompletableFuture<?> makeWritable(Consumer<OpenTransaction> onAbort) {
         String state = "Some mirrors are still read-only, so repeat the stop";
-        return step(
-                        state,
-                        () ->
-                                remaining()
-                                        .thenCompose(mirrors ->
-                                                new StopAttempt(target, mirrors)
-                                                        .finish(this::onAbort)))
+        Consumer<OpenTransaction> once =
+                open -> {
+                    if (aborted.add(open)) {
+                        onAbort.accept(open);
+                    }
+                };
+        Function<Map<String, TopicMirror>, CompletableFuture<?>> finish =
+                mirrors -> new StopAttempt(target, mirrors).finish(once);
+        return step(state, () -> remaining().thenCompose(finish::apply))
                 .thenCompose(_ -> step(state, this::requireWritable));
     }
 
@@ -132,17 +138,6 @@ public final class MirrorStop {
                         MirroredTopics.probe(
                                 target, view.partitions(chosen.keySet()), CopyWrite.NOT_COPYING))
                 .thenAccept(probed -> probed.orThrow("confirm the stop of"));
-    }
-
-    /// Logs at once, because a stop that fails returns no list, and the next one cannot rebuild it.
-    private void onAbort(OpenTransaction open) {
-        if (aborted.add(open)) {
-            LOG.warn(
-                    "Aborting the transaction of producer {} in {} from offset {}",
-                    open.producerId(),
-                    open.partition(),
-                    open.firstOffset());
-        }
     }
 
     /// @param state the state in which a failure of this step leaves the topics

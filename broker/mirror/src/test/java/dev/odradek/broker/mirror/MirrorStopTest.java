@@ -8,6 +8,8 @@ import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.message.DescribeProducersRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.WriteTxnMarkersRequest;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -145,7 +147,11 @@ class MirrorStopTest extends TwoClusters {
         run();
         source.accepts = _ -> false;
         target.topic("orders").openFrom = 3;
-        assertThat(stopNow().aborted())
+        var reported = new ArrayList<OpenTransaction>();
+        target.accepts = request -> !(request instanceof WriteTxnMarkersRequest);
+        loop.schedule(2_000, () -> target.accepts = _ -> true);
+        assertThat(await(stop().now(reported::add)).aborted())
+                .isEqualTo(reported)
                 .extracting(OpenTransaction::firstOffset)
                 .containsExactly(3L);
         assertThat(target.topic("orders").openFrom).isEqualTo(-1);

@@ -60,11 +60,11 @@ class TwoClusters {
         return new Committed(offset, "note", -1);
     }
 
-    private MirrorStop stop() {
+    MirrorStop stop() {
         return new MirrorStop(target.connect(), loop, ALL, 8_000, _ -> {});
     }
 
-    private <T> T await(CompletableFuture<T> result) {
+    <T> T await(CompletableFuture<T> result) {
         loop.runFor(20_000);
         assertThat(result).isDone();
         return result.join();
