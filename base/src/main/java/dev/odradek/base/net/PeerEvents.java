@@ -12,6 +12,9 @@ public interface PeerEvents {
     ///   retained
     void onFrame(ByteBuf frame);
 
+    /// Called before [#onClosed] if either side rejected the TLS handshake.
+    default void onHandshakeFailed(String reason) {}
+
     /// Called if the connection was lost or could not be established.
     void onClosed(DisconnectCause reason);
 

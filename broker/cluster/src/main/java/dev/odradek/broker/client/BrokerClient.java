@@ -114,7 +114,7 @@ public record BrokerClient(
                                 fail.accept(
                                         ErrorCode.UNSUPPORTED_VERSION,
                                         "it does not support " + api);
-                        case PeerOutcome.Failed<R>(_, String reason) ->
+                        case PeerOutcome.Failed<R>(_, _, String reason) ->
                                 fail.accept(ErrorCode.NETWORK_EXCEPTION, reason);
                     }
                 };

@@ -54,6 +54,11 @@ public interface PeerChannel extends AutoCloseable {
             return false;
         }
 
+        /// Whether the request waits for another connection after TLS or SASL has failed.
+        default boolean retriesAuthentication() {
+            return true;
+        }
+
         /// Returns a builder that uses `request` for every version.
         ///
         /// @param isOptional see [#isOptional]

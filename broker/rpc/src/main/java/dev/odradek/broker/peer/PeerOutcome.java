@@ -20,6 +20,13 @@ public sealed interface PeerOutcome<R extends Message> {
     ///
     /// @param refused whether the connection was refused, which means that no process listens at
     ///   the address
+    /// @param unauthenticated whether the request was not sent because TLS or SASL failed; see
+    ///   [PeerChannel.RequestBuilder#retriesAuthentication]
     /// @param reason for the log
-    record Failed<R extends Message>(boolean refused, String reason) implements PeerOutcome<R> {}
+    record Failed<R extends Message>(boolean refused, boolean unauthenticated, String reason)
+            implements PeerOutcome<R> {
+        public Failed(boolean refused, String reason) {
+            this(refused, false, reason);
+        }
+    }
 }

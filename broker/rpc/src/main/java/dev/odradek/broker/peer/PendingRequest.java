@@ -82,6 +82,14 @@ final class PendingRequest<Q extends Message, R extends Message> {
         onDone.accept(new PeerOutcome.Failed<>(refused, reason));
     }
 
+    boolean retriesAuthentication() {
+        return request.retriesAuthentication();
+    }
+
+    void failUnauthenticated(String reason) {
+        onDone.accept(new PeerOutcome.Failed<>(false, true, reason));
+    }
+
     void unsupported() {
         onDone.accept(new PeerOutcome.Unsupported<>());
     }

@@ -298,6 +298,12 @@ final class PipelinedChannel implements PeerChannel {
         }
     }
 
+    private void failUnauthenticated(String reason) {
+        var failed = waiting.stream().filter(each -> !each.retriesAuthentication()).toList();
+        waiting.removeAll(failed);
+        failed.forEach(pending -> deliverLater(() -> pending.failUnauthenticated(reason)));
+    }
+
     /// Ensures that [#checkTimeouts] runs no later than `deadlineNanos`. A single timer checks all
     /// pending requests, so completed requests need no cancellation.
     private void scheduleTimeoutCheck(long deadlineNanos) {
@@ -430,6 +436,11 @@ final class PipelinedChannel implements PeerChannel {
         }
 
         @Override
+        public void onHandshakeFailed(String reason) {
+            runIfOpen(() -> failUnauthenticated(reason));
+        }
+
+        @Override
         public void onClosed(DisconnectCause ending) {
             if (equals(link)) {
                 onDisconnected(ending);
@@ -541,6 +552,7 @@ final class PipelinedChannel implements PeerChannel {
                 isUnreachable = true;
                 log.warn("{}. Retrying with backoff", failure);
             }
+            failUnauthenticated(failure);
             abort(failure);
         }
     }

@@ -163,4 +163,34 @@ class PeerLoginTest {
 
         assertThat(peers.last().isClosed()).isTrue();
     }
+
+    @Test
+    void authenticationFailureFailsOnlyRequestsThatDoNotRetryIt() {
+        var failures = new ArrayList<PeerOutcome<BrokerHeartbeatResponse>>();
+        var impatient =
+                new PeerChannel.RequestBuilder<BrokerHeartbeatRequest>() {
+                    @Override
+                    public BrokerHeartbeatRequest build(short version) {
+                        return new BrokerHeartbeatRequest();
+                    }
+
+                    @Override
+                    public boolean retriesAuthentication() {
+                        return false;
+                    }
+                };
+        channel.send(Apis.BROKER_HEARTBEAT, impatient, 5000, failures::add);
+        send(1);
+        negotiateVersions();
+
+        authenticate("rude", 0);
+
+        assertThat(failures)
+                .containsExactly(
+                        new PeerOutcome.Failed<>(
+                                false,
+                                true,
+                                "Authentication to " + ADDRESS + " failed: it is rude"));
+        assertThat(outcomes).isEmpty();
+    }
 }

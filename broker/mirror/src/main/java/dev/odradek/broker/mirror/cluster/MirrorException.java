@@ -18,7 +18,7 @@ public final class MirrorException extends RuntimeException {
         this.isPermanent = isPermanent;
     }
 
-    static boolean isRetriable(Throwable failure) {
+    public static boolean isRetriable(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof MirrorException expected && !expected.isPermanent;
     }

@@ -24,7 +24,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,12 +33,16 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Routes requests to the brokers of one cluster. Call it on [#loop], where its futures complete
 /// too. They fail with a [MirrorException].
 public final class RemoteCluster implements AutoCloseable {
     public static final int TIMEOUT_MS = 15_000;
+
+    /// Limits the timeouts that add up while a large cluster is unreachable.
+    private static final int BROKERS_PER_CALL = 3;
 
     private static final Set<ApiKey> READS =
             Set.of(
@@ -141,51 +144,64 @@ public final class RemoteCluster implements AutoCloseable {
     public <Q extends Message, R extends Message> CompletableFuture<R> send(
             PeerAddress broker, Api<Q, R> api, RequestBuilder<Q> request) {
         if (closed) {
-            return failedFuture(failure(api, broker, "the client is closed"));
+            return failedFuture(failure(api, broker, "the client is closed", false));
         }
-        var result = new CompletableFuture<R>();
+        var result = new CompletableFuture<PeerOutcome<R>>();
         channels.computeIfAbsent(broker, _ -> open(broker, BY_NAME))
-                .send(
-                        api,
-                        request,
-                        TIMEOUT_MS,
-                        outcome -> {
-                            switch (outcome) {
-                                case PeerOutcome.Responded<R> responded -> {
-                                    unreachable.remove(broker);
-                                    result.complete(responded.response());
-                                }
-                                case PeerOutcome.Failed<R> failed -> {
-                                    unreachable.add(broker);
-                                    result.completeExceptionally(
-                                            failure(api, broker, failed.reason()));
-                                }
-                                case PeerOutcome.Unsupported<R> _ ->
-                                        result.completeExceptionally(
-                                                failure(
-                                                        api,
-                                                        broker,
-                                                        "the broker does not support it"));
-                            }
-                        });
-        return result;
+                .send(api, new FailFast<>(request), TIMEOUT_MS, result::complete);
+        return result.thenApply(outcome -> response(broker, api, outcome));
+    }
+
+    private <R extends Message> R response(
+            PeerAddress broker, Api<?, R> api, PeerOutcome<R> outcome) {
+        switch (outcome) {
+            case PeerOutcome.Responded<R> responded -> {
+                unreachable.remove(broker);
+                return responded.response();
+            }
+            case PeerOutcome.Failed<R> failed -> {
+                unreachable.add(broker);
+                // Settings that have worked before are not at fault: the broker may be starting.
+                boolean isPermanent = failed.unauthenticated() && view.brokers().isEmpty();
+                throw failure(api, broker, failed.reason(), isPermanent);
+            }
+            case PeerOutcome.Unsupported<R> _ ->
+                    throw failure(api, broker, "the broker does not support it", false);
+        }
     }
 
     /// Tries brokers until one responds. They take turns, so that a stale one blocks nothing.
     public <Q extends Message, R extends Message> CompletableFuture<R> sendToAny(
             Api<Q, R> api, RequestBuilder<Q> request) {
-        var brokers = new ArrayList<>(view.brokers().values());
         if (api.key() == ApiKey.METADATA) {
             rotation++;
         }
-        Collections.rotate(brokers, rotation);
-        brokers.addAll(bootstrap);
-        brokers.sort(Comparator.comparing(unreachable::contains));
+        var brokers =
+                Stream.concat(
+                                inTurn(view.brokers().values(), rotation).limit(BROKERS_PER_CALL),
+                                inTurn(bootstrap, 1 - rotation))
+                        .distinct()
+                        .sorted(Comparator.comparing(unreachable::contains))
+                        .toList();
         CompletableFuture<R> result = failedFuture(new MirrorException("No bootstrap server"));
-        for (PeerAddress broker : new LinkedHashSet<>(brokers)) {
-            result = result.exceptionallyCompose(_ -> send(broker, api, request));
+        for (PeerAddress broker : brokers) {
+            result =
+                    result.exceptionallyCompose(earlier ->
+                            send(broker, api, request)
+                                    .exceptionallyCompose(later -> mostSevere(earlier, later)));
         }
         return result;
+    }
+
+    private Stream<PeerAddress> inTurn(Collection<PeerAddress> brokers, int distance) {
+        var rotated = new ArrayList<>(brokers);
+        Collections.rotate(rotated, distance);
+        return rotated.stream().sorted(Comparator.comparing(unreachable::contains));
+    }
+
+    /// A broker that is down must not hide that another has rejected the credentials.
+    private static <R> CompletableFuture<R> mostSevere(Throwable earlier, Throwable later) {
+        return failedFuture(MirrorException.isRetriable(earlier) ? later : earlier);
     }
 
     /// Sends one request to each leader in [#view]. Every partition gets a value or an error.
@@ -253,9 +269,11 @@ public final class RemoteCluster implements AutoCloseable {
         return topics;
     }
 
-    private MirrorException failure(Api<?, ?> api, PeerAddress broker, String reason) {
+    private MirrorException failure(
+            Api<?, ?> api, PeerAddress broker, String reason, boolean isPermanent) {
         return new MirrorException(
-                "%s request to %s of the %s failed: %s".formatted(api.key(), broker, this, reason));
+                "%s request to %s of the %s failed: %s".formatted(api.key(), broker, this, reason),
+                isPermanent);
     }
 
     @Override
@@ -267,6 +285,19 @@ public final class RemoteCluster implements AutoCloseable {
     @Override
     public String toString() {
         return isSource ? "source" : "target";
+    }
+
+    private record FailFast<Q extends Message>(RequestBuilder<Q> request)
+            implements RequestBuilder<Q> {
+        @Override
+        public Q build(short version) {
+            return request.build(version);
+        }
+
+        @Override
+        public boolean retriesAuthentication() {
+            return false;
+        }
     }
 
     private record ReadOnlyChannel(PeerChannel channel) implements PeerChannel {

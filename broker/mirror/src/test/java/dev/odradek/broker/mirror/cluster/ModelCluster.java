@@ -95,6 +95,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster whose partitions store only their offsets, for tests of topics, groups and stops. The
@@ -140,6 +141,15 @@ public final class ModelCluster {
     public final Set<String> groupsWithMembers = new HashSet<>();
     public final List<ApiKey> requests = new ArrayList<>();
     public String id;
+    public int brokers = 2;
+
+    /// The brokers at which every request fails, by ID.
+    public final Set<Integer> unreachable = new HashSet<>();
+
+    /// The brokers that have just started and have no metadata yet, by ID.
+    public final Set<Integer> starting = new HashSet<>();
+
+    public boolean rejectsCredentials;
 
     /// Called before each request, which fails if the result is false.
     public Predicate<Message> accepts = _ -> true;
@@ -155,7 +165,11 @@ public final class ModelCluster {
     }
 
     public RemoteCluster connect() {
-        return new RemoteCluster(isSource, Channel::new, List.of(new PeerAddress(HOST, 1)), loop);
+        return new RemoteCluster(
+                isSource,
+                Channel::new,
+                List.of(new PeerAddress(HOST, 1), new PeerAddress(HOST, 2)),
+                loop);
     }
 
     public Topic create(String name, long end) {
@@ -186,7 +200,8 @@ public final class ModelCluster {
 
     private Message handle(Message request, int broker) {
         return switch (request) {
-            case MetadataRequest r -> metadata(r, broker);
+            case MetadataRequest r ->
+                    starting.contains(broker) ? new MetadataResponse() : metadata(r, broker);
             case DescribeConfigsRequest r ->
                     new DescribeConfigsResponse().results(map(r.resources(), this::configs));
             case IncrementalAlterConfigsRequest r ->
@@ -251,7 +266,7 @@ public final class ModelCluster {
                         .clusterId(id)
                         .brokers(
                                 map(
-                                        List.of(1, 2),
+                                        IntStream.rangeClosed(1, brokers).boxed().toList(),
                                         node ->
                                                 new MetadataResponseBroker()
                                                         .nodeId(node)
@@ -519,6 +534,15 @@ public final class ModelCluster {
             // This throws if the version lacks a field that is in use.
             request.write(new MessageWriter(Unpooled.buffer()), version);
             requests.add(api.key());
+            boolean isUp = !unreachable.contains(address.port());
+            if (!isUp || rejectsCredentials) {
+                boolean isRejected = isUp && !builder.retriesAuthentication();
+                var failed =
+                        new PeerOutcome.Failed<R>(
+                                false, isRejected, isRejected ? "wrong password" : "timed out");
+                loop.schedule(isRejected ? 1 : timeoutMs, () -> onDone.accept(failed));
+                return;
+            }
             loop.schedule(
                     api.key() == ApiKey.FETCH ? 300 : 1,
                     () ->

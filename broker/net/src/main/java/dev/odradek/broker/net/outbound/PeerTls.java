@@ -2,6 +2,7 @@ package dev.odradek.broker.net.outbound;
 
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
+import dev.odradek.base.net.PeerEvents;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.net.tls.TlsEngines;
 import dev.odradek.broker.net.tls.TlsHandshake;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The TLS setup for connections to another node.
 ///
 /// @param log the log for failed handshakes
-record PeerTls(TlsEngines engines, PeerAddress address, RateLimitedLog log) {
+record PeerTls(TlsEngines engines, PeerAddress address, RateLimitedLog log, PeerEvents events) {
 
     /// Adds TLS to the pipeline of a new connection, ahead of all handlers that are added later.
     void install(Channel channel) {
@@ -44,6 +45,9 @@ record PeerTls(TlsEngines engines, PeerAddress address, RateLimitedLog log) {
                                         + detail
                                         + "; check that the ssl.* settings of both nodes are"
                                         + " compatible");
+            }
+            if (reason == CloseReason.AUTHENTICATION && !fallsBack) {
+                server.events.onHandshakeFailed(detail);
             }
         }
     }

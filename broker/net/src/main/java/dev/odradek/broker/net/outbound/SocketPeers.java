@@ -76,7 +76,7 @@ public final class SocketPeers implements Peers, AutoCloseable {
 
             @Override
             public PeerConnection connect(PeerAddress address, TaskQueue loop, PeerEvents events) {
-                var server = new PeerTls(tls, address, handshakes);
+                var server = new PeerTls(tls, address, handshakes, events);
                 return SocketPeers.this.connect(address, loop, events, server);
             }
         };

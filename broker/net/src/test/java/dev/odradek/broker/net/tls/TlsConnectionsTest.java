@@ -290,6 +290,11 @@ class TlsConnectionsTest {
         }
 
         @Override
+        public void onHandshakeFailed(String reason) {
+            events.add("rejected");
+        }
+
+        @Override
         public void onClosed(DisconnectCause cause) {
             events.add(cause.toString());
         }
@@ -305,7 +310,7 @@ class TlsConnectionsTest {
         loop.execute(() -> connection.send(Unpooled.wrappedBuffer(request, 4, request.length - 4)));
         TestNode.await(
                 "a response or a disconnect follows " + recorded.events,
-                () -> recorded.events.size() >= 2);
+                () -> recorded.events.stream().anyMatch(each -> each.matches("frame.*|RESET")));
         loop.execute(connection::close);
         return recorded;
     }
@@ -323,7 +328,13 @@ class TlsConnectionsTest {
         host = "elsewhere.example";
         start();
 
-        assertThat(sendToPeer(engines(), "localhost").events).containsExactly("open", "RESET");
+        TlsEngines engines = engines();
+        // A failure with BoringSSL is not reported, because the JDK's engine may succeed.
+        assertThat(sendToPeer(engines, "localhost").events)
+                .endsWith("RESET")
+                .doesNotContain("frame 5");
+        assertThat(sendToPeer(engines, "localhost").events)
+                .containsExactly("open", "rejected", "RESET");
         TlsEngines withoutHostnameCheck = engines("ssl.endpoint.identification.algorithm", "");
         assertThat(sendToPeer(withoutHostnameCheck, "localhost").events)
                 .containsExactly("open", "frame 5");
