@@ -97,9 +97,19 @@ final class FinalCopy {
                 .thenAccept(round -> {
                     if (!round.equals(last)) {
                         throw new MirrorException(
-                                difference(round) + ", and the target lacks that change", true);
+                                difference(round) + ", and the target lacks that change",
+                                !mayBeStale(round));
                     }
                 });
+    }
+
+    /// A new leader can report a lower end before Kafka 2.2, and a group is not listed while its
+    /// coordinator changes.
+    private boolean mayBeStale(GroupRound round) {
+        return last.offsets().entrySet().containsAll(round.offsets().entrySet())
+                && round.ends().entrySet().stream()
+                        .allMatch(end ->
+                                end.getValue() <= last.ends().getOrDefault(end.getKey(), -1L));
     }
 
     /// Returns the possible differences that do not prevent the stop.

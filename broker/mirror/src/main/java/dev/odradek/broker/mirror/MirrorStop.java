@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +40,9 @@ public final class MirrorStop {
     private final Map<String, TopicMirror> chosen = new TreeMap<>();
     private final Set<OpenTransaction> aborted = new LinkedHashSet<>();
     private final List<String> warnings = new ArrayList<>();
+
+    /// Whether [#chosen] has just been read, which saves the first attempt from reading it again.
+    private boolean isFresh;
 
     /// @param timeoutMs how long each step is retried
     /// @param onWaiting receives the reasons for waiting
@@ -67,6 +69,7 @@ public final class MirrorStop {
         return step(
                         "No mirror was stopped",
                         () -> MirroredTopics.read(target, pattern).thenAccept(this::choose))
+                .thenRun(() -> isFresh = true)
                 .thenCompose(_ -> makeWritable(onAbort))
                 .thenApply(_ -> result());
     }
@@ -102,6 +105,10 @@ public final class MirrorStop {
     /// Returns the latest states of the chosen mirrors that are not stopped yet. A mirror that was
     /// replaced keeps its old state, which the controller rejects.
     private CompletableFuture<Map<String, TopicMirror>> remaining() {
+        if (isFresh) {
+            isFresh = false;
+            return CompletableFuture.completedFuture(chosen);
+        }
         return target.refresh()
                 .thenCompose(_ -> TopicConfigs.read(target, chosen.keySet()))
                 .thenApply(read -> {
@@ -125,9 +132,12 @@ public final class MirrorStop {
                         onAbort.accept(open);
                     }
                 };
-        Function<Map<String, TopicMirror>, CompletableFuture<?>> finish =
-                mirrors -> new StopAttempt(target, mirrors).finish(once);
-        return step(state, () -> remaining().thenCompose(finish::apply))
+        return step(
+                        state,
+                        () ->
+                                remaining()
+                                        .thenCompose(mirrors ->
+                                                new StopAttempt(target, mirrors).finish(once)))
                 .thenCompose(_ -> step(state, this::requireWritable));
     }
 

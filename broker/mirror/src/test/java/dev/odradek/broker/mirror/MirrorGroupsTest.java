@@ -88,4 +88,14 @@ class MirrorGroupsTest extends TwoClusters {
         run();
         assertThat(Collections.frequency(target.requests, ApiKey.OFFSET_COMMIT)).isEqualTo(450);
     }
+
+    @Test
+    void copiesOffsetsWhileABrokerWithoutGroupsIsUnreachable() {
+        source.create("__consumer_offsets", 0);
+        source.group("g").put("orders", consumed(4));
+        source.unreachable.add(2);
+        run();
+        loop.runFor(60_000);
+        assertThat(target.group("g")).containsEntry("orders", copied(4));
+    }
 }

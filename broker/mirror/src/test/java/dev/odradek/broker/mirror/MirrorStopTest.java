@@ -8,8 +8,10 @@ import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.message.DescribeProducersRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.WriteTxnMarkersRequest;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -168,12 +170,58 @@ class MirrorStopTest extends TwoClusters {
 
     @Test
     void stopsAThousandPartitionsWithFewRequests() {
-        IntStream.range(0, 100).forEach(i -> source.create("t" + i, 0).partitions = 10);
+        IntStream.range(0, 1_000).forEach(i -> source.create("t" + i, 0));
         run().close();
         settle();
         target.requests.clear();
-        assertThat(stopNow().topics()).hasSize(101);
-        assertThat(target.requests).hasSizeLessThan(15);
+        assertThat(stopNow().topics()).hasSize(1_001);
+        assertThat(target.requests).hasSizeLessThan(17);
+    }
+
+    @Test
+    void aPlannedStopIgnoresGroupsWithoutOffsets() {
+        run();
+        source.group("connect-cluster");
+        source.groupsWithMembers.add("connect-cluster");
+        assertThat(stopAsPlanned().topics()).containsExactly("orders");
+    }
+
+    @Test
+    void theLastCheckOutlastsALeaderChangeOnTheSource() {
+        source.group("g").put("orders", consumed(4));
+        run().close();
+        source.accepts =
+                _ -> {
+                    if (target.topic("orders").mirror() == null) {
+                        source.accepts = _ -> true;
+                        orders.end = 9;
+                        source.offsets.clear();
+                        loop.schedule(1_000, () -> orders.end = 10);
+                        loop.schedule(2_000, () -> source.group("g").put("orders", consumed(4)));
+                    }
+                    return true;
+                };
+        assertThat(stopAsPlanned().topics()).containsExactly("orders");
+    }
+
+    @Test
+    void findsMirrorsThatKafkaBrokersHide() {
+        run();
+        target.create("frozen", 0).configs.put("max.message.bytes", "0");
+        target.kafkaBrokers.addAll(List.of(1, 2));
+        assertThatThrownBy(this::stopNow).hasMessageContaining("Stop by hand");
+        target.kafkaBrokers.remove(1);
+        assertThat(stopNow().topics()).containsExactly("orders");
+    }
+
+    @Test
+    void retriesABriefFailureSoon() {
+        run().close();
+        target.accepts = request -> !(request instanceof ProduceRequest);
+        loop.schedule(30, () -> target.accepts = _ -> true);
+        var stopped = stop().now();
+        loop.runFor(100);
+        assertThat(stopped).isCompleted();
     }
 
     private void assertFails(String reason, Stage stage) {

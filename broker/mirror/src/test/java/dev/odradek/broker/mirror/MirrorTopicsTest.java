@@ -3,13 +3,17 @@ package dev.odradek.broker.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.broker.mirror.topics.TopicFollower;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.CreatePartitionsRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MirrorTopicsTest extends TwoClusters {
@@ -205,5 +209,54 @@ class MirrorTopicsTest extends TwoClusters {
         loop.runFor(180_000);
         assertThat(Collections.frequency(target.requests, ApiKey.INCREMENTAL_ALTER_CONFIGS))
                 .isEqualTo(3);
+    }
+
+    @Test
+    void waitsForBrokersToListANewMirror() {
+        target.unlisted.add("orders");
+        Mirror mirror = run();
+        assertThat(mirror.obstacles()).noneMatch(line -> line.startsWith("Topic"));
+        loop.runFor(30_000);
+        assertThat(mirror.obstacles()).anyMatch(line -> line.contains("not listed there"));
+        target.unlisted.clear();
+        settle();
+        assertThat(target.topic("orders").end).isEqualTo(10);
+    }
+
+    @Test
+    void fillsRequestsWithinTheControllersLimit() {
+        IntStream.range(0, 3_000).forEach(i -> source.create("t" + i, 0));
+        orders.partitions = 2_000;
+        target.accepts =
+                request ->
+                        !(request instanceof CreatePartitionsRequest grow)
+                                || grow.topics().stream().mapToInt(each -> each.count() - 1).sum()
+                                        <= 10_000;
+        try (var topics =
+                new TopicFollower(
+                        source.connect(),
+                        target.connect(),
+                        loop,
+                        ALL,
+                        0,
+                        new SplittableRandom(1))) {
+            await(topics.follow());
+            assertThat(Collections.frequency(target.requests, ApiKey.CREATE_TOPICS)).isEqualTo(3);
+            IntStream.range(0, 3_000).forEach(i -> source.topic("t" + i).partitions = 10);
+            topics.copier().close();
+            await(topics.follow());
+        }
+        assertThat(target.topics.values()).hasSize(3_001).allMatch(each -> each.partitions >= 10);
+    }
+
+    @Test
+    void keepsTombstonesAndSegmentsThatRedpandaNeverExpires() {
+        source.defaults.put("delete.retention.ms", "-1");
+        orders.configs.putAll(Map.of("segment.ms", "-1", "redpanda.remote.write", "true"));
+        run();
+        stopNow();
+        String never = Long.toString(Long.MAX_VALUE / 2);
+        assertThat(target.topic("orders").configs)
+                .isEqualTo(Map.of("delete.retention.ms", never, "segment.ms", never));
     }
 }

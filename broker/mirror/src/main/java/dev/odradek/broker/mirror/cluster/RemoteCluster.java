@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteCluster implements AutoCloseable {
     public static final int TIMEOUT_MS = 15_000;
 
+    /// A controller limits the metadata records of one request to 10,000.
+    public static final int RECORDS_PER_REQUEST = 5_000;
+
     /// Limits the timeouts that add up while a large cluster is unreachable.
     private static final int BROKERS_PER_CALL = 3;
 
@@ -99,6 +102,10 @@ public final class RemoteCluster implements AutoCloseable {
             PeerChannels peers, List<PeerAddress> bootstrap, TaskQueue loop) {
         return new RemoteCluster(
                 false, (to, cap) -> peers.open("mirror", to, loop, cap), bootstrap, loop);
+    }
+
+    boolean isSource() {
+        return isSource;
     }
 
     public TaskQueue loop() {

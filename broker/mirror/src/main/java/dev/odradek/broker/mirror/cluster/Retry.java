@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 /// @param timeoutMs for each step
 /// @param onWaiting receives the reason for a retry, unless it is the same as before
 public record Retry(TaskQueue loop, Clock clock, long timeoutMs, Consumer<String> onWaiting) {
-    private static final long BACKOFF_MS = 500;
+    /// Most retries only wait for brokers to apply a change, so the backoff starts low.
+    private static final long BACKOFF_MIN_MS = 20;
+
+    private static final long BACKOFF_MAX_MS = 500;
 
     public <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> step) {
         var result = new CompletableFuture<T>();
@@ -30,10 +33,11 @@ public record Retry(TaskQueue loop, Clock clock, long timeoutMs, Consumer<String
                 completedFuture(step)
                         .thenCompose(Supplier::get)
                         .whenComplete((value, failure) -> {
+                            long elapsedMs = clock.monotonicMs() - startMs;
                             if (failure == null) {
                                 result.complete(value);
                             } else if (!MirrorException.isRetriable(failure)
-                                    || clock.monotonicMs() - startMs >= timeoutMs) {
+                                    || elapsedMs >= timeoutMs) {
                                 result.completeExceptionally(failure);
                             } else {
                                 String reason = MirrorException.reason(failure);
@@ -41,7 +45,8 @@ public record Retry(TaskQueue loop, Clock clock, long timeoutMs, Consumer<String
                                     onWaiting.accept(reason);
                                 }
                                 loop.schedule(
-                                        BACKOFF_MS, () -> attempt(step, result, startMs, reason));
+                                        Math.clamp(elapsedMs / 4, BACKOFF_MIN_MS, BACKOFF_MAX_MS),
+                                        () -> attempt(step, result, startMs, reason));
                             }
                         });
     }

@@ -1,20 +1,27 @@
 package dev.odradek.broker.mirror.cluster;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeConfigsRequest;
 import dev.odradek.wire.message.DescribeConfigsRequest.DescribeConfigsResource;
+import dev.odradek.wire.message.DescribeConfigsResponse;
 import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResult;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The configs of one topic.
@@ -40,28 +47,74 @@ public record TopicConfigs(Map<String, String> values, Set<String> overrides) {
         return Futures.inBatches(
                         topics,
                         TOPICS_PER_REQUEST,
-                        batch -> {
-                            var request = new DescribeConfigsRequest();
-                            for (String topic : batch) {
-                                request.resources()
-                                        .add(
-                                                new DescribeConfigsResource()
-                                                        .resourceType(TOPIC_RESOURCE)
-                                                        .resourceName(topic)
-                                                        .configurationKeys(null));
-                            }
-                            return cluster.sendToAny(Apis.DESCRIBE_CONFIGS, _ -> request)
-                                    .thenAccept(response -> {
-                                        for (var each : response.results()) {
-                                            results.add(
-                                                    each.resourceName(),
-                                                    each.errorCode(),
-                                                    each.errorMessage(),
-                                                    of(each));
-                                        }
-                                    });
-                        })
+                        batch ->
+                                cluster.sendToAny(Apis.DESCRIBE_CONFIGS, _ -> request(batch))
+                                        .thenAccept(response -> add(response, results))
+                                        .thenCompose(_ ->
+                                                cluster.isSource()
+                                                        ? completedFuture(true)
+                                                        : revealMirrors(cluster, batch, results)))
                 .thenApply(_ -> results);
+    }
+
+    /// A Kafka broker does not return the state of a mirror, which would then look stopped. So
+    /// read-only topics without a state are read again from the other brokers.
+    private static CompletableFuture<Boolean> revealMirrors(
+            RemoteCluster target, List<String> topics, Results<String, TopicConfigs> results) {
+        Supplier<List<String>> hidden =
+                () ->
+                        topics.stream()
+                                .filter(name -> mayHideMirror(results.values().get(name)))
+                                .toList();
+        return Futures.inBatches(
+                        target.view().brokers().values(),
+                        1,
+                        broker -> {
+                            List<String> names = hidden.get();
+                            return names.isEmpty()
+                                    ? completedFuture(true)
+                                    : target.send(
+                                                    broker.getFirst(),
+                                                    Apis.DESCRIBE_CONFIGS,
+                                                    _ -> request(names))
+                                            .thenAccept(response -> add(response, results));
+                        })
+                .thenApply(_ -> {
+                    for (String name : hidden.get()) {
+                        if (requireNonNull(results.values().get(name))
+                                .overrides
+                                .contains(TopicMirror.CONFIG)) {
+                            results.fail(
+                                    name,
+                                    ErrorCode.UNSUPPORTED_VERSION,
+                                    "No live broker supports mirrors. Start one, or see 'Stop by hand' in the mirroring guide");
+                        }
+                    }
+                    results.errors().keySet().forEach(results.values()::remove);
+                    return true;
+                });
+    }
+
+    private static boolean mayHideMirror(@Nullable TopicConfigs configs) {
+        return configs != null
+                && "0".equals(configs.values.get(TopicMirror.SIZE_LIMIT))
+                && !configs.values.containsKey(TopicMirror.CONFIG);
+    }
+
+    private static DescribeConfigsRequest request(List<String> topics) {
+        var request = new DescribeConfigsRequest();
+        for (String topic : topics) {
+            var resource = new DescribeConfigsResource().resourceType(TOPIC_RESOURCE);
+            request.resources().add(resource.resourceName(topic).configurationKeys(null));
+        }
+        return request;
+    }
+
+    private static void add(
+            DescribeConfigsResponse response, Results<String, TopicConfigs> results) {
+        for (var each : response.results()) {
+            results.add(each.resourceName(), each.errorCode(), each.errorMessage(), of(each));
+        }
     }
 
     private static TopicConfigs of(DescribeConfigsResult result) {
@@ -84,7 +137,8 @@ public record TopicConfigs(Map<String, String> values, Set<String> overrides) {
         var results = new Results<String, Boolean>();
         return Futures.inBatches(
                         changes.entrySet(),
-                        TOPICS_PER_REQUEST,
+                        each -> each.getValue().size(),
+                        RemoteCluster.RECORDS_PER_REQUEST,
                         batch -> {
                             var request = new IncrementalAlterConfigsRequest();
                             batch.forEach(each ->

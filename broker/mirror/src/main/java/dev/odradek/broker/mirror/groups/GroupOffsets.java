@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
@@ -21,6 +22,7 @@ import dev.odradek.wire.message.OffsetFetchResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,15 +56,22 @@ public final class GroupOffsets {
     public CompletableFuture<Results<String, Map<TopicPartition, Committed>>> read(
             Pattern pattern) {
         return cluster.refresh()
-                .thenCompose(view -> {
-                    for (var partition : view.partitions(List.of(InternalTopics.GROUP_OFFSETS))) {
-                        if (view.leaderAddress(partition) == null) {
-                            throw cannotList(partition + " has no leader");
-                        }
-                    }
-                    return Futures.all(view.brokers().values(), broker -> list(broker, pattern));
-                })
+                .thenCompose(view -> Futures.all(candidates(view), broker -> list(broker, pattern)))
                 .thenCompose(_ -> fetchAll(coordinators.keySet()));
+    }
+
+    /// Returns the possible coordinators, so that an unreachable broker without groups blocks
+    /// nothing. A stop queries all brokers, because a stale view must not hide a group from it.
+    private Collection<PeerAddress> candidates(ClusterView view) {
+        var leaders = new LinkedHashSet<PeerAddress>();
+        for (var partition : view.partitions(List.of(InternalTopics.GROUP_OFFSETS))) {
+            PeerAddress leader = view.leaderAddress(partition);
+            if (leader == null) {
+                throw cannotList(partition + " has no leader");
+            }
+            leaders.add(leader);
+        }
+        return requireStable || leaders.isEmpty() ? view.brokers().values() : leaders;
     }
 
     private CompletableFuture<?> list(PeerAddress broker, Pattern pattern) {

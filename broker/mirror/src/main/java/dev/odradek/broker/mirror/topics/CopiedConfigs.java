@@ -27,6 +27,9 @@ final class CopiedConfigs {
             Pattern.compile(
                     "cleanup\\.policy|(delete\\.)?retention\\..*|.*\\.compaction\\.lag\\.ms|message\\.timestamp\\..*");
 
+    /// Leaves room for adding a timestamp.
+    private static final String NEVER_MS = Long.toString(Long.MAX_VALUE / 2);
+
     private CopiedConfigs() {}
 
     /// Returns the mirror's overrides. Unknown configs are left out, and an invalid value becomes
@@ -39,6 +42,9 @@ final class CopiedConfigs {
             values.putIfAbsent("message.timestamp.before.max.ms", difference);
             values.putIfAbsent("message.timestamp.after.max.ms", difference);
         }
+        // Redpanda disables these with -1, for which the nearest valid value means "at once".
+        values.replace("delete.retention.ms", "-1", NEVER_MS);
+        values.replace("segment.ms", "-1", NEVER_MS);
         var copied = new TreeMap<String, String>();
         for (var config : values.entrySet()) {
             String name = config.getKey();

@@ -1,7 +1,6 @@
 package dev.odradek.broker.mirror.topics;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.Futures;
@@ -9,6 +8,7 @@ import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreatePartitionsRequest;
 import dev.odradek.wire.message.CreatePartitionsRequest.CreatePartitionsTopic;
@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -32,9 +34,6 @@ final class TopicChanges {
 
     private static final int TIMEOUT_MS = 10_000;
 
-    /// A controller limits the metadata records of one request to 10,000.
-    private static final int RECORDS_PER_REQUEST = 5_000;
-
     final Map<String, TopicMirror> states = new TreeMap<>();
     final Map<String, Map<String, Optional<String>>> configs = new TreeMap<>();
     final Map<String, Integer> partitionCounts = new TreeMap<>();
@@ -42,7 +41,8 @@ final class TopicChanges {
     /// The reasons why topics do not match their sources yet.
     final SortedMap<String, String> obstacles = new TreeMap<>();
 
-    boolean hasCreated;
+    /// The topics that this or an earlier request has created, but the target did not report yet.
+    final Set<String> unseen = new TreeSet<>();
 
     private final List<CreatableTopic> created = new ArrayList<>();
     private final RemoteCluster target;
@@ -83,11 +83,7 @@ final class TopicChanges {
 
     /// States are stored apart from configs, so that a rejected config cannot delay them.
     CompletableFuture<?> apply() {
-        int largest =
-                created.stream()
-                        .mapToInt(topic -> topic.numPartitions() + topic.configs().size())
-                        .max()
-                        .orElse(1);
+
         return MirroredTopics.store(target, states)
                 .thenCompose(this::addPartitions)
                 .thenCompose(_ -> TopicConfigs.alter(target, configs))
@@ -95,7 +91,8 @@ final class TopicChanges {
                 .thenCompose(_ ->
                         Futures.inBatches(
                                 created,
-                                Math.ceilDiv(RECORDS_PER_REQUEST, largest),
+                                topic -> 1 + topic.numPartitions() + topic.configs().size(),
+                                RemoteCluster.RECORDS_PER_REQUEST,
                                 this::createTopics));
     }
 
@@ -103,17 +100,18 @@ final class TopicChanges {
     private CompletableFuture<?> addPartitions(Results<String, Boolean> stored) {
         report("store its state", stored);
         partitionCounts.keySet().retainAll(stored.values().keySet());
-        if (partitionCounts.isEmpty()) {
-            return completedFuture(true);
-        }
-        var request = new CreatePartitionsRequest().timeoutMs(TIMEOUT_MS);
+        var grown = new ArrayList<CreatePartitionsTopic>();
         partitionCounts.forEach((name, count) ->
-                request.topics()
-                        .add(
-                                new CreatePartitionsTopic()
-                                        .name(name)
-                                        .count(count)
-                                        .assignments(null)));
+                grown.add(new CreatePartitionsTopic().name(name).count(count).assignments(null)));
+        return Futures.inBatches(
+                grown,
+                CreatePartitionsTopic::count,
+                RemoteCluster.RECORDS_PER_REQUEST,
+                this::createPartitions);
+    }
+
+    private CompletableFuture<?> createPartitions(List<CreatePartitionsTopic> topics) {
+        var request = new CreatePartitionsRequest().topics(topics).timeoutMs(TIMEOUT_MS);
         return target.sendToAny(Apis.CREATE_PARTITIONS, _ -> request)
                 .thenAccept(response -> {
                     var results = new Results<String, Boolean>();
@@ -130,11 +128,15 @@ final class TopicChanges {
                 .thenAccept(response -> {
                     var results = new Results<String, Boolean>();
                     for (var each : response.topics()) {
-                        results.add(each.name(), each.errorCode(), each.errorMessage(), true);
+                        if (each.errorCode() == ErrorCode.TOPIC_ALREADY_EXISTS.code()) {
+                            unseen.add(each.name());
+                        } else {
+                            results.add(each.name(), each.errorCode(), each.errorMessage(), true);
+                        }
                     }
                     results.values().keySet().forEach(name -> LOG.info("Created mirror {}", name));
                     report("create its mirror", results);
-                    hasCreated |= !results.values().isEmpty();
+                    unseen.addAll(results.values().keySet());
                 });
     }
 

@@ -35,7 +35,7 @@ public final class TopicFollower implements AutoCloseable {
     private static final long CAUGHT_UP_PERIOD_MS = 60_000;
     private static final long CAUGHT_UP_PERIOD_MIN_MS = 5_000;
 
-    /// The brokers of a ZooKeeper cluster briefly know no topics after they restart.
+    /// Brokers learn of new topics late, and with ZooKeeper they briefly know none after a restart.
     private static final long MISSING_TOPIC_GRACE_MS = 30_000;
 
     private final RemoteCluster source;
@@ -51,6 +51,9 @@ public final class TopicFollower implements AutoCloseable {
 
     /// Since when every round has confirmed that a source topic is missing.
     private final Map<String, Long> missingSinceMs = new TreeMap<>();
+
+    /// Since when the target's controller has had a topic that its brokers do not report.
+    private final Map<String, Long> unseenSinceMs = new TreeMap<>();
 
     /// Topics that were seen to stop. They are not created again if they are deleted.
     private final Set<String> stopped = new HashSet<>();
@@ -93,9 +96,9 @@ public final class TopicFollower implements AutoCloseable {
                 .toList();
     }
 
-    /// Whether the latest round created mirrors, which the next one starts to copy.
+    /// Whether there are new mirrors, which the next round that sees them starts to copy.
     public boolean hasCreated() {
-        return lastRound.hasCreated;
+        return unseenSinceMs.values().stream().anyMatch(this::isRecent);
     }
 
     /// Returns the matching source topics that are mirrored, or have yet to be.
@@ -119,7 +122,7 @@ public final class TopicFollower implements AutoCloseable {
 
     /// Runs one round. Halts are stored first, because the source may be unreachable.
     public CompletableFuture<?> follow() {
-        lastRound.hasCreated = false;
+
         return MirroredTopics.configs(target, pattern)
                 .thenAccept(this::onTargetConfigs)
                 .thenCompose(_ -> MirroredTopics.store(target, new TreeMap<>(halts)))
@@ -219,9 +222,25 @@ public final class TopicFollower implements AutoCloseable {
         suspects.values().removeIf(mirror -> mirror.stage() != Stage.COPYING);
         copier.copy(List.copyOf(copied.values()));
         return changes.apply()
-                .whenComplete((_, _) -> lastRound = changes)
+                .whenComplete((_, _) -> onApplied(changes))
                 .thenCompose(_ -> SourceIdentity.confirm(source, suspects, target.view()))
                 .thenAccept(this::onMismatches);
+    }
+
+    private void onApplied(TopicChanges changes) {
+        lastRound = changes;
+        unseenSinceMs.keySet().retainAll(changes.unseen);
+        for (String name : changes.unseen) {
+            if (!isRecent(unseenSinceMs.computeIfAbsent(name, _ -> clock.monotonicMs()))) {
+                changes.obstacles.put(
+                        name,
+                        "It exists on the target, but is not listed there. Check the Describe permission");
+            }
+        }
+    }
+
+    private boolean isRecent(long sinceMs) {
+        return clock.monotonicMs() - sinceMs < MISSING_TOPIC_GRACE_MS;
     }
 
     private void onMismatches(Map<String, TopicMirror> confirmed) {
@@ -229,8 +248,7 @@ public final class TopicFollower implements AutoCloseable {
         missingSinceMs.keySet().retainAll(confirmed.keySet());
         confirmed.forEach((name, halted) -> {
             if (source.view().topics().containsKey(name)
-                    || nowMs - missingSinceMs.computeIfAbsent(name, _ -> nowMs)
-                            >= MISSING_TOPIC_GRACE_MS) {
+                    || !isRecent(missingSinceMs.computeIfAbsent(name, _ -> nowMs))) {
                 halt(name, halted);
             }
         });

@@ -149,6 +149,12 @@ public final class ModelCluster {
     /// The brokers that have just started and have no metadata yet, by ID.
     public final Set<Integer> starting = new HashSet<>();
 
+    /// The brokers that hide the value of a mirror's config, by ID.
+    public final Set<Integer> kafkaBrokers = new HashSet<>();
+
+    /// The topics that only the controller knows.
+    public final Set<String> unlisted = new HashSet<>();
+
     public boolean rejectsCredentials;
 
     /// Called before each request, which fails if the result is false.
@@ -190,12 +196,12 @@ public final class ModelCluster {
     }
 
     private Topic topic(String name, Uuid topicId) {
-        return topics.getOrDefault(
-                name,
-                topics.values().stream()
+        return topics.containsKey(name)
+                ? topic(name)
+                : topics.values().stream()
                         .filter(each -> each.id.equals(topicId))
                         .findAny()
-                        .orElseGet(Topic::new));
+                        .orElseGet(Topic::new);
     }
 
     private Message handle(Message request, int broker) {
@@ -203,7 +209,8 @@ public final class ModelCluster {
             case MetadataRequest r ->
                     starting.contains(broker) ? new MetadataResponse() : metadata(r, broker);
             case DescribeConfigsRequest r ->
-                    new DescribeConfigsResponse().results(map(r.resources(), this::configs));
+                    new DescribeConfigsResponse()
+                            .results(map(r.resources(), each -> configs(each, broker)));
             case IncrementalAlterConfigsRequest r ->
                     new IncrementalAlterConfigsResponse()
                             .responses(map(r.resources(), this::alter));
@@ -280,7 +287,9 @@ public final class ModelCluster {
             Topic topic = topics.get(name);
             var entry = new MetadataResponseTopic().name(name);
             response.topics().add(entry);
-            if (topic == null || (topic.isUnknownToOneBroker && broker == 2)) {
+            if (topic == null
+                    || unlisted.contains(name)
+                    || (topic.isUnknownToOneBroker && broker == 2)) {
                 entry.errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
             } else if (topic.isForbidden) {
                 entry.errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
@@ -299,7 +308,7 @@ public final class ModelCluster {
         return response;
     }
 
-    private DescribeConfigsResult configs(DescribeConfigsResource resource) {
+    private DescribeConfigsResult configs(DescribeConfigsResource resource, int broker) {
         var result = new DescribeConfigsResult().resourceName(resource.resourceName());
         Topic topic = topics.get(resource.resourceName());
         if (topic == null) {
@@ -307,13 +316,14 @@ public final class ModelCluster {
         }
         var all = new TreeMap<>(defaults);
         all.putAll(topic.configs);
+        String hidden = kafkaBrokers.contains(broker) ? TopicMirror.CONFIG : "";
         return result.configs(
                 map(
                         all.keySet(),
                         name ->
                                 new DescribeConfigsResourceResult()
                                         .name(name)
-                                        .value(all.get(name))
+                                        .value(name.equals(hidden) ? null : all.get(name))
                                         .configSource(
                                                 (byte) (topic.configs.containsKey(name) ? 1 : 5))));
     }
