@@ -94,6 +94,7 @@ final class BenchmarkPlan {
                         ClusterPlan.stages(),
                         DelayPlan.stages(),
                         specialStages(),
+                        MirrorPlan.stages(),
                         RegistryPlan.stages())
                 .flatMap(List::stream)
                 .toList();
@@ -311,6 +312,7 @@ final class BenchmarkPlan {
                         speedGoals(),
                         diskGoals(),
                         tieringGoals(),
+                        MirrorPlan.goals(),
                         RegistryPlan.goals(),
                         stateGoals("large-state"),
                         stateGoals("medium-state"))

@@ -26,6 +26,7 @@ public final class BrokerProcess {
     private static final Pattern COLLECTORS =
             Pattern.compile("GC Thread.*|G1 .*|VM Thread|ZWorker.*|Shenandoah.*");
     private static final Pattern RESIDENT = Pattern.compile("(?m)^Rss:\\s+(\\d+) kB");
+    private static final Pattern PEAK = Pattern.compile("(?m)^VmHWM:\\s+(\\d+) kB");
     private static final Pattern PROPORTIONAL = Pattern.compile("(?m)^Pss:\\s+(\\d+) kB");
 
     private static final Pattern FILES_MAX = Pattern.compile("(?m)^Max open files +(\\d+)");
@@ -97,13 +98,18 @@ public final class BrokerProcess {
 
     /// Returns the resident set size (RSS) in MiB.
     public double residentMib() {
-        return kib(RESIDENT) / KIB_PER_MIB;
+        return kib("smaps_rollup", RESIDENT) / KIB_PER_MIB;
+    }
+
+    /// Returns the highest resident set size since the start, in MiB.
+    public double peakResidentMib() {
+        return kib("status", PEAK) / KIB_PER_MIB;
     }
 
     /// Returns the proportional set size (PSS) in MiB, which divides shared pages among their
     /// users.
     public double proportionalMib() {
-        return kib(PROPORTIONAL) / KIB_PER_MIB;
+        return kib("smaps_rollup", PROPORTIONAL) / KIB_PER_MIB;
     }
 
     public int threads() {
@@ -126,11 +132,11 @@ public final class BrokerProcess {
         return (int) read(proc.resolve("maps")).lines().count();
     }
 
-    private double kib(Pattern pattern) {
-        Matcher found = pattern.matcher(read(proc.resolve("smaps_rollup")));
+    private double kib(String file, Pattern pattern) {
+        Matcher found = pattern.matcher(read(proc.resolve(file)));
         if (!found.find()) {
             throw new IllegalStateException(
-                    "no match for " + pattern + " in smaps_rollup of process " + pid);
+                    "no match for " + pattern + " in " + file + " of process " + pid);
         }
         return Long.parseLong(found.group(1));
     }

@@ -206,7 +206,7 @@ public final class MeasuredBroker implements AutoCloseable {
 
     /// The admin client retries until every leader responds, but not if the broker that it asks for
     /// the leaders has yet to learn of the topic.
-    private boolean isServed(Topic topic) {
+    boolean isServed(Topic topic) {
         try {
             records(topic);
             return true;
