@@ -24,6 +24,9 @@ public final class ZooKeeper implements AutoCloseable {
                         clientPortAddress=127.0.0.1
                         clientPort=%d
                         dataDir=%s
+                        tickTime=500
+                        maxSessionTimeout=60000
+                        forceSync=no
                         admin.enableServer=false
                         4lw.commands.whitelist=dump
                         """
@@ -36,6 +39,7 @@ public final class ZooKeeper implements AutoCloseable {
                         List.of(
                                 release.java().toString(),
                                 "-Xmx128m",
+                                "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
                                 release.jars() + "/*",
@@ -48,11 +52,11 @@ public final class ZooKeeper implements AutoCloseable {
     }
 
     /// Whether a broker is registered. A killed one cannot restart until its session has expired.
-    public boolean hasBroker() throws IOException {
+    public boolean hasBroker(int id) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write("dump".getBytes(US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), US_ASCII)
-                    .contains("/brokers/ids/");
+                    .contains("/brokers/ids/" + id + "\n");
         }
     }
 

@@ -41,7 +41,8 @@ final class Contents {
                 .with("isolation.level", "read_committed")
                 .with("auto.offset.reset", "earliest")
                 .with("enable.auto.commit", false)
-                .with("fetch.max.wait.ms", 50);
+                .with("fetch.max.wait.ms", 50)
+                .withBackoffMs(50, 200);
     }
 
     /// Reads the partitions from start to end.

@@ -17,9 +17,8 @@ import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,32 +37,30 @@ class MirroringPageIT {
 
     @Test
     void movesFromOldestSupportedRelease() throws Exception {
-        moveFromZooKeeper(new KafkaRelease("2.1.1"), 1, 0);
+        moveFromZooKeeper(new KafkaRelease("2.1.1"), 1, 1, 0);
     }
 
     @Test
     void movesFromZooKeeperAcrossKills() throws Exception {
-        moveFromZooKeeper(SourceCluster.LAST_OF_2, 3, KILLS);
+        moveFromZooKeeper(SourceCluster.LAST_OF_2, 2, 3, KILLS);
     }
 
     @Test
     void movesFromSecuredClusterAcrossKills() throws Exception {
         var user = MirrorUser.create();
+        var settings = new HashMap<>(user.brokerSettings());
+        settings.putAll(Kills.SHORT_SESSIONS);
         List<String> addUser = MirrorUser.LOGIN.addScram();
-        try (var source =
-                        SourceCluster.withKraft(
-                                "mirror-secured-source", user.brokerSettings(), addUser);
-                var target =
-                        Cluster.create(
-                                "mirror-secured-target",
-                                Shape.combined(1),
-                                user.brokerSettings())) {
+        try (var source = SourceCluster.withKraft("mirror-secured-source", settings, addUser);
+                var target = Cluster.create("mirror-secured-target", Shape.combined(1), settings)) {
             source.start();
+            // A clean exit writes the class data archive, which shortens each restart.
+            source.broker(1).stop().start(Kind.KAFKA);
             Node node = target.format(addUser.toArray(String[]::new)).start().member(1).node();
             try (var operator =
                     new Operator(
-                            source.node.directory(),
-                            user.admit(source.node, MirrorUser.SOURCE_ACLS),
+                            source.directory(),
+                            user.admit(source.broker(1), MirrorUser.SOURCE_ACLS),
                             user.admit(node, MirrorUser.TARGET_ACLS))) {
                 move(
                         source,
@@ -78,12 +75,15 @@ class MirroringPageIT {
         }
     }
 
-    private static void moveFromZooKeeper(KafkaRelease release, int targetNodes, int kills)
-            throws Exception {
+    private static void moveFromZooKeeper(
+            KafkaRelease release, int sourceNodes, int targetNodes, int kills) throws Exception {
         String name = "mirror-" + release.version();
-        try (var source = SourceCluster.withZooKeeper(name + "-source", release);
+        try (var source = SourceCluster.withZooKeeper(name + "-source", release, sourceNodes);
                 var target =
-                        Cluster.create(name + "-target", Shape.combined(targetNodes), Map.of());
+                        Cluster.create(
+                                name + "-target",
+                                Shape.combined(targetNodes),
+                                Kills.SHORT_SESSIONS);
                 var operator = new Operator(source, target.bootstrap())) {
             source.start();
             target.format().start();
@@ -94,25 +94,13 @@ class MirroringPageIT {
     private static void move(
             SourceCluster source, Cluster target, Operator operator, int kills, Runnable copyAcls)
             throws Exception {
-        var random = new Random(SEED);
         try (var load = new SourceLoad(source, SEED)) {
             load.advance();
             operator.follow(CHECK);
             load.awaitCompaction();
             operator.follow(COPY, WATCH);
             load.awaitCopy(target.bootstrap(), operator);
-            for (int kill = 0; kill < kills; kill++) {
-                switch (kill % 3) {
-                    case 0 -> operator.killAndRestartCopier();
-                    case 1 ->
-                            target.member(1 + random.nextInt(target.members().size()))
-                                    .kill()
-                                    .start();
-                    default -> source.killAndRestart();
-                }
-                load.advance();
-                load.awaitCopy(target.bootstrap(), operator);
-            }
+            new Kills(source, target, operator, load).run(kills, SEED);
             copyAcls.run();
             load.advance();
             Contents original = load.finish();
@@ -120,7 +108,7 @@ class MirroringPageIT {
             operator.follow(SWITCH);
 
             load.assertSameBounds(target.bootstrap());
-            source.node.kill();
+            source.kill();
             load.assertSameRecords(target.bootstrap(), original);
             load.assertGroupContinues(target.bootstrap(), original);
             load.assertWritable(target.bootstrap());

@@ -17,7 +17,9 @@ import java.util.function.Function;
 /// Odradek halfway.
 public final class MovedApplication {
     private static final int RECORDS = 3_000;
-    private static final int THIRD = RECORDS / 3;
+
+    /// The number of records that the application finds in the source.
+    public static final int THIRD = RECORDS / 3;
 
     private MovedApplication() {}
 
@@ -27,23 +29,24 @@ public final class MovedApplication {
     public static void check(
             String name, String copy, Function<Node, Child> launch, Consumer<Child> shutDown)
             throws IOException {
-        try (var source = SourceCluster.withZooKeeper(name + "-source", SourceCluster.LAST_OF_2);
+        try (var source =
+                        SourceCluster.withZooKeeper(name + "-source", SourceCluster.LAST_OF_2, 1);
                 var target = Node.create(name + "-target", Map.of());
                 var operator = new Operator(source, target.bootstrap())) {
             source.start();
             target.format(Kind.ODRADEK).start(Kind.ODRADEK);
-            var topics = new Topics(source.node.bootstrap());
+            var topics = new Topics(source.bootstrap());
             topics.create(CopiedOnce.ORIGINAL, CopiedOnce.PARTITIONS, Map.of());
             topics.create(copy, CopiedOnce.PARTITIONS, Map.of());
             // The input starts above offset 0, so that a mirror with new offsets would fail.
-            NumberedTopic before = input(source.node, THIRD);
+            NumberedTopic before = input(source.broker(1), THIRD);
             before.write();
             for (int partition = 0; partition < CopiedOnce.PARTITIONS; partition++) {
                 topics.deleteRecords(CopiedOnce.ORIGINAL, partition, THIRD / CopiedOnce.PARTITIONS);
             }
             before.write();
             operator.follow(Operator.COPY);
-            try (Child application = launch.apply(source.node)) {
+            try (Child application = launch.apply(source.broker(1))) {
                 awaitOutput(before.copiedTo(copy), application);
                 before.copiedTo(copy).checkCommitted();
                 shutDown.accept(application);
@@ -51,7 +54,7 @@ public final class MovedApplication {
             before.write(THIRD, THIRD);
 
             operator.follow(Operator.SWITCH);
-            source.node.kill();
+            source.kill();
 
             NumberedTopic after = input(target, RECORDS);
             after.write(2 * THIRD, THIRD);

@@ -1,5 +1,6 @@
 package dev.odradek.compat.mirror;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Machine;
@@ -7,7 +8,9 @@ import dev.odradek.compat.harness.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 
 /// Types the commands of the mirroring guide into a shell.
 final class Operator implements AutoCloseable {
@@ -23,7 +26,7 @@ final class Operator implements AutoCloseable {
 
     /// Connects to plaintext listeners.
     Operator(SourceCluster source, String target) throws IOException {
-        this(source.node.directory(), Clients.of(source.node.bootstrap()), Clients.of(target));
+        this(source.directory(), Clients.of(source.bootstrap()), Clients.of(target));
     }
 
     /// Writes the two files of client properties that the guide assumes.
@@ -52,6 +55,31 @@ final class Operator implements AutoCloseable {
     void killAndRestartCopier() {
         machine.succeeds("kill -9 \"$(cat mirror.pid)\"; cat mirror.log >> killed.log");
         follow(COPY);
+    }
+
+    /// Returns the output of `describe`.
+    String describe() {
+        return machine.type(page.blocks(WATCH).getFirst()).output();
+    }
+
+    /// Waits until the target's partitions have reached the offsets.
+    void awaitCopy(Map<TopicPartition, Long> ends, String target) {
+        try (var consumer =
+                Clients.of(target)
+                        .with("allow.auto.create.topics", false)
+                        .withBackoffMs(50, 200)
+                        .consumer()) {
+            Await.within(Duration.ofMinutes(2))
+                    .showing(this::copierOutput)
+                    .until(
+                            "the copy up to " + ends,
+                            () -> consumer.endOffsets(ends.keySet()),
+                            copied ->
+                                    ends.entrySet().stream()
+                                            .allMatch(end ->
+                                                    copied.getOrDefault(end.getKey(), -1L)
+                                                            >= end.getValue()));
+        }
     }
 
     String copierOutput() {

@@ -7,27 +7,35 @@ import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.ZooKeeper;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// One broker of Apache Kafka, with ZooKeeper or KRaft.
+/// Apache Kafka, with ZooKeeper or KRaft. Each broker has a replica of every partition.
 final class SourceCluster implements AutoCloseable {
     static final KafkaRelease LAST_OF_2 = new KafkaRelease("2.8.2");
+
+    /// The ID of a KRaft source. The target has the harness's usual cluster ID.
+    static final String ID = "c291cmNlLW9mLW1pcnJvcg";
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
     private static final Map<String, String> EAGER_CLEANER =
             Map.of("log.cleaner.backoff.ms", "500", "log.cleaner.dedupe.buffer.size", "4000000");
 
-    final Node node;
+    private static final List<String> SMALL_JVM =
+            List.of("-Xms128m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
+    private final List<Node> brokers;
     private final @Nullable ZooKeeper zooKeeper;
 
-    private SourceCluster(Node node, @Nullable ZooKeeper zooKeeper) {
-        this.node = node;
+    private SourceCluster(List<Node> brokers, @Nullable ZooKeeper zooKeeper) {
+        this.brokers = brokers;
         this.zooKeeper = zooKeeper;
     }
 
@@ -37,38 +45,71 @@ final class SourceCluster implements AutoCloseable {
         var settings = new HashMap<>(EAGER_CLEANER);
         settings.putAll(overrides);
         var options = new ArrayList<>(formatOptions);
-        // The target has the harness's usual cluster ID.
-        options.addAll(List.of("--standalone", "-t", "c291cmNlLW9mLW1pcnJvcg"));
-        return new SourceCluster(Node.create(name, settings).format(Kind.KAFKA, options), null);
+        options.addAll(List.of("--standalone", "-t", ID));
+        return new SourceCluster(
+                List.of(Node.create(name, settings).format(Kind.KAFKA, options)), null);
     }
 
-    /// Starts ZooKeeper, and configures the broker.
-    static SourceCluster withZooKeeper(String name, KafkaRelease release) throws IOException {
-        Node node = release.installOn(Node.create(name, Map.of()));
-        var zooKeeper = new ZooKeeper(release, node.directory().resolve("zookeeper"));
+    /// Starts ZooKeeper, and configures the brokers.
+    static SourceCluster withZooKeeper(String name, KafkaRelease release, int size)
+            throws IOException {
+        List<Node> brokers =
+                IntStream.rangeClosed(1, size)
+                        .mapToObj(id -> Node.create(name + "-" + id, Map.of()))
+                        .map(node -> release.installOn(node).kafkaJvm(SMALL_JVM))
+                        .toList();
+        var zooKeeper = new ZooKeeper(release, brokers.getFirst().directory().resolve("zookeeper"));
+        var cluster = new SourceCluster(brokers, zooKeeper);
+        for (int id = 1; id <= size; id++) {
+            cluster.configure(id, zooKeeper.address());
+        }
+        return cluster;
+    }
+
+    private void configure(int id, String zooKeeperAddress) throws IOException {
+        Node node = broker(id);
         var settings =
                 new StringBuilder(
                         """
-                        broker.id=1
+                        broker.id=%d
                         listeners=PLAINTEXT://%s
                         log.dirs=%s
                         zookeeper.connect=%s
                         zookeeper.connection.timeout.ms=120000
-                        zookeeper.session.timeout.ms=6000
-                        offsets.topic.replication.factor=1
+                        zookeeper.session.timeout.ms=4000
+                        replica.fetch.backoff.ms=100
+                        offsets.topic.replication.factor=%d
                         offsets.topic.num.partitions=2
-                        transaction.state.log.replication.factor=1
+                        transaction.state.log.replication.factor=%d
                         transaction.state.log.min.isr=1
                         transaction.state.log.num.partitions=2
                         group.initial.rebalance.delay.ms=0
                         """
                                 .formatted(
+                                        id,
                                         node.bootstrap(),
                                         node.dataDirectory(),
-                                        zooKeeper.address()));
+                                        zooKeeperAddress,
+                                        size(),
+                                        size()));
         EAGER_CLEANER.forEach((key, value) -> settings.append(key + "=" + value + "\n"));
         Files.writeString(node.propertiesFile(), settings);
-        return new SourceCluster(node, zooKeeper);
+    }
+
+    int size() {
+        return brokers.size();
+    }
+
+    Node broker(int id) {
+        return brokers.get(id - 1);
+    }
+
+    String bootstrap() {
+        return brokers.stream().map(Node::bootstrap).collect(Collectors.joining(","));
+    }
+
+    Path directory() {
+        return broker(1).directory();
     }
 
     /// Whether topics can have message formats and configs that Kafka 4 removed.
@@ -77,25 +118,31 @@ final class SourceCluster implements AutoCloseable {
     }
 
     void start() {
-        if (zooKeeper == null) {
-            node.start(Kind.KAFKA);
-        } else {
-            node.launch(Kind.KAFKA)
-                    .awaitOutput("the start", out -> out.contains("id=1] started"), START_TIMEOUT);
-        }
+        brokers.forEach(broker -> broker.launch(Kind.KAFKA));
+        IntStream.rangeClosed(1, size()).forEach(this::awaitStarted);
     }
 
-    void killAndRestart() {
-        node.kill();
-        if (zooKeeper != null) {
-            Await.until("the broker's session has expired", zooKeeper::hasBroker, has -> !has);
+    /// Starts a broker that was killed.
+    void restart(int id) {
+        if (zooKeeper instanceof ZooKeeper registry) {
+            Await.until("the broker's session has expired", () -> !registry.hasBroker(id));
         }
-        start();
+        broker(id).launch(Kind.KAFKA);
+        awaitStarted(id);
+    }
+
+    private void awaitStarted(int id) {
+        String line = isOld() ? "id=" + id + "] started" : "Kafka Server started";
+        broker(id).process().awaitOutput(line, out -> out.contains(line), START_TIMEOUT);
+    }
+
+    void kill() {
+        brokers.forEach(Node::kill);
     }
 
     @Override
     public void close() {
-        node.close();
+        brokers.forEach(Node::close);
         if (zooKeeper != null) {
             zooKeeper.close();
         }

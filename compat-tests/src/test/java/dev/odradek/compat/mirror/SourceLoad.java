@@ -1,6 +1,5 @@
 package dev.odradek.compat.mirror;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
@@ -9,7 +8,6 @@ import dev.odradek.compat.traffic.Keeping;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Transactor;
 import dev.odradek.compat.traffic.Writer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +28,7 @@ final class SourceLoad implements AutoCloseable {
     private static final int BATCH_RECORDS = 20;
 
     private final String source;
+    private final short replicas;
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<TopicPartition> oldFormats = new ArrayList<>();
     private final Contents consumed = new Contents();
@@ -38,7 +37,8 @@ final class SourceLoad implements AutoCloseable {
 
     /// Creates the topics, and starts the producers.
     SourceLoad(SourceCluster cluster, long seed) throws ExecutionException, InterruptedException {
-        source = cluster.node.bootstrap();
+        source = cluster.bootstrap();
+        replicas = (short) cluster.size();
         create(PLAIN.topic(), 1, Map.of());
         create(TRANSACTIONS, Transactor.PARTITIONS, Map.of());
         create(EMPTIED.topic(), 2, Map.of());
@@ -70,17 +70,19 @@ final class SourceLoad implements AutoCloseable {
                         0,
                         source,
                         Map.of(PLAIN, Keeping.ALL, COMPACTED, Keeping.LAST_OF_KEY),
-                        new Writer.Load(200, 60),
+                        new Writer.Load(100, 60),
                         seed,
                         Map.of("compression.type", "zstd", "linger.ms", 100));
-        transactor = Transactor.startOnExisting(source, TRANSACTIONS, Clients.of(source));
+        transactor =
+                Transactor.startOnExisting(
+                        source, TRANSACTIONS, Clients.of(source).withBackoffMs(50, 200));
     }
 
     /// Names the replication factor, which has no default before Kafka 2.4.
     private void create(String topic, int count, Map<String, String> configs)
             throws ExecutionException, InterruptedException {
         try (Admin admin = Clients.of(source).admin()) {
-            admin.createTopics(List.of(new NewTopic(topic, count, (short) 1).configs(configs)))
+            admin.createTopics(List.of(new NewTopic(topic, count, replicas).configs(configs)))
                     .all()
                     .get();
         }
@@ -121,6 +123,7 @@ final class SourceLoad implements AutoCloseable {
 
     /// Waits for more records, and lets a member of the group consume a few of each partition.
     void advance() throws ExecutionException, InterruptedException {
+        writer.check();
         transactor.awaitCommit();
         writeBatches(oldFormats, "gzip");
         try (var member =
@@ -136,19 +139,8 @@ final class SourceLoad implements AutoCloseable {
         }
     }
 
-    /// Waits until the target has what one busy partition of the source has now.
     void awaitCopy(String target, Operator operator) {
-        long end = plainEnd(source);
-        Await.within(Duration.ofMinutes(2))
-                .showing(operator::copierOutput)
-                .until(
-                        "the copy of offset " + end,
-                        () -> plainEnd(target),
-                        copied -> copied >= end);
-    }
-
-    private static long plainEnd(String bootstrap) {
-        return requireNonNull(Contents.ends(bootstrap, List.of(PLAIN)).get(PLAIN));
+        operator.awaitCopy(Contents.ends(source, partitions), target);
     }
 
     /// Shuts down the producers, and returns the source's records.
