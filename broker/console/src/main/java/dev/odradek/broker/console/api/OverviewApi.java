@@ -36,6 +36,8 @@ import dev.odradek.log.node.LogDirectoryView;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.metadata.TopicMirror;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -191,6 +193,7 @@ public final class OverviewApi {
                     .with(
                             "problems",
                             health.problems(topics.describable(user, health.topics()), seesAll))
+                    .with("haltedMirrors", haltedMirrors(user, image))
                     .with("problemGaps", health.gaps())
                     .with("gaps", nodeUsage == null ? topicUsage.gaps() : nodeUsage.gaps())
                     .with(
@@ -200,6 +203,18 @@ public final class OverviewApi {
                                     : nodeUsage.history(node.clock().monotonicMs()));
         }
         return overview;
+    }
+
+    /// The stage is part of a config, so it needs the permission to describe configs.
+    private List<String> haltedMirrors(ConsoleUser user, ClusterImage image) {
+        Predicate<TopicImage> isHalted =
+                topic ->
+                        TopicMirror.of(image, topic.name()) instanceof TopicMirror mirror
+                                && mirror.stage() == TopicMirror.Stage.HALTED;
+        return topics.all(user, image, isHalted).stream()
+                .map(TopicImage::name)
+                .filter(name -> permissions.allows(user, DESCRIBE_CONFIGS, TOPIC, name))
+                .toList();
     }
 
     private List<JsonObject> nodes(

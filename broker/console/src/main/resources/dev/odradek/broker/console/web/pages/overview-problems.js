@@ -12,6 +12,7 @@ export function Problems({ data, disks, stuckMoves }) {
     ...nodeProblems(data),
     ...disks.map(diskProblem),
     ...reportedProblems(data.problems),
+    mirrorProblem(data.haltedMirrors),
     stuckMoves > 0 &&
       problem(
         'warn',
@@ -71,6 +72,12 @@ function nodeProblem(nodes, state) {
     nodes.length > 0 &&
     problem('bad', 'NODE_DOWN', nodes.length === 1 ? `Node ${ids} is ${state}.` : `Nodes ${ids} are ${state}.`)
   )
+}
+
+function mirrorProblem(halted = []) {
+  if (halted.length === 0) return false
+  const text = `${pluralize(halted.length, 'mirror')} halted: records are no longer copied from the source.`
+  return problem('bad', 'MIRROR_HALTED', text, h('a', { href: routeUrl(['topics', halted[0]]) }, `Show ${halted[0]}`))
 }
 
 function diskProblem(disk) {
