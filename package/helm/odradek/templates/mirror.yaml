@@ -22,6 +22,8 @@ spec:
         - name: mirror
           image: {{ include "odradek.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- /* The client properties can then name the Secret's other files by relative paths. */}}
+          workingDir: /etc/odradek/mirror
           command:
             - odradek-mirror.sh
             - --source=/etc/odradek/mirror/source.properties

@@ -91,6 +91,7 @@ class ChartTest {
                         "kind: Deployment",
                         "\"--topics=orders.*\"",
                         "--rate=50000000",
+                        "workingDir: /etc/odradek/mirror",
                         "secretName: \"clients\"");
         assertRejected(MIRROR + ",mirror.topics=", "needs mirror.topics");
         assertRejected(MIRROR + ",mirror.secretName=", "needs mirror.secretName");
