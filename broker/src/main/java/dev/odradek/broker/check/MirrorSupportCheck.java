@@ -8,7 +8,6 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
 import dev.odradek.wire.message.DescribeLogDirsResponse;
@@ -52,18 +51,14 @@ record MirrorSupportCheck(
             return;
         }
         for (BrokerRegistration broker : image.brokers().values()) {
-            var request =
-                    new DescribeLogDirsRequest()
-                            .topics(List.of())
-                            .unknownTaggedFields(List.of(NodeReportTag.request()));
             DescribeLogDirsResponse response =
-                    broker.isActive() ? brokers.apply(broker, request) : null;
+                    broker.isActive() ? brokers.apply(broker, NodeReportTag.probe()) : null;
             if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
                 findings.unchecked(
                         Area.CLUSTER,
                         "Whether broker %d supports mirrors, because it did not describe itself"
                                 .formatted(broker.id()));
-            } else if (PrivateTag.NODE_REPORT.find(response.unknownTaggedFields()) == null) {
+            } else if (NodeReportTag.isUnsupported(response)) {
                 findings.warning(
                         Area.CLUSTER,
                         "Broker %d runs Apache Kafka or a release without mirrors, but these topics are mirrors: %s. Such a leader accepts no copied records, and such a controller cannot stop a mirror; replace those nodes"

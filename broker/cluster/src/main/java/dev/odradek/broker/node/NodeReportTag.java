@@ -5,6 +5,8 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.RawTaggedField;
+import dev.odradek.wire.message.DescribeLogDirsRequest;
+import dev.odradek.wire.message.DescribeLogDirsResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -26,6 +28,19 @@ public final class NodeReportTag {
     /// Returns the field of a request.
     public static RawTaggedField request() {
         return PrivateTag.NODE_REPORT.field(new byte[0]);
+    }
+
+    /// Returns a request for a broker's report and log directories, without their partitions.
+    public static DescribeLogDirsRequest probe() {
+        return new DescribeLogDirsRequest()
+                .topics(List.of())
+                .unknownTaggedFields(List.of(request()));
+    }
+
+    /// Whether the response to a [#probe] shows that the broker's software has no reports.
+    public static boolean isUnsupported(DescribeLogDirsResponse response) {
+        return response.errorCode() == 0
+                && PrivateTag.NODE_REPORT.find(response.unknownTaggedFields()) == null;
     }
 
     public static boolean isRequested(List<RawTaggedField> fields) {
