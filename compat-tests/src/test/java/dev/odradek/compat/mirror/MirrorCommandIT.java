@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -87,7 +88,7 @@ class MirrorCommandIT {
         produce(source, "shop-returns", 1);
         commit("billing", "shop-orders");
         assertThat(mirror(0, BOTH + "check --topics shop.* --groups billing"))
-                .isEqualTo("Ready to mirror. Topics: 2, partitions: 2, groups: 1\n");
+                .isEqualTo("Ready to mirror. Topics: 2, partitions: 2, groups: 1, size: 0.0 MB\n");
 
         String metrics = "127.0.0.1:" + Ports.free();
         try (Child copier = launch(BOTH + "run --topics shop.* --metrics " + metrics)) {
@@ -107,7 +108,7 @@ class MirrorCommandIT {
         commit("refunds", "shop-returns");
         assertThat(mirror(0, BOTH + "describe"))
                 .containsPattern("shop-returns +copying +2 +\\d{4}\n")
-                .containsPattern("refunds.* are behind .* of shop-returns-0");
+                .containsPattern("refunds is behind .* of shop-returns-0");
         assertThat(mirror(1, "--json --source down --target target describe"))
                 .contains(
                         "\"stage\":\"copying\",\"lagRecords\":null,\"lagSeconds\":null",
@@ -145,9 +146,53 @@ class MirrorCommandIT {
     }
 
     @Test
+    void warnsOnceOfTopicsThatLoseRecords() throws Exception {
+        for (String topic : List.of("log-a", "log-b", "log-whole")) {
+            produce(source, topic, 2);
+        }
+        try (Admin admin = admin(source)) {
+            var first = RecordsToDelete.beforeOffset(1);
+            admin.deleteRecords(
+                            Map.of(
+                                    new TopicPartition("log-a", 0),
+                                    first,
+                                    new TopicPartition("log-b", 0),
+                                    first))
+                    .all()
+                    .get();
+        }
+
+        assertThat(mirror(0, BOTH + "check --topics log.* --json"))
+                .containsOnlyOnce("Raise its retention")
+                .contains("\"names\":[\"log-a\",\"log-b\"]")
+                .containsPattern("\"bytes\":\\d{3},");
+    }
+
+    @Test
+    void exitsIfCredentialsAreRejected() throws IOException {
+        writeClient("stranger", source, "stranger", Map.of());
+
+        assertThat(mirror(1, "--source stranger --target target check --topics a"))
+                .containsPattern("(?i)error: Cannot connect to the source.*authentication");
+    }
+
+    @Test
+    void warnsOfIgnoredSecuritySettings() throws IOException {
+        Files.writeString(
+                files.resolve("misspelt"),
+                "security.protocl=SASL_SSL\nsasl.mechanism=PLAIN\nbootstrap.servers="
+                        + source.bootstrap());
+
+        assertThat(mirror(0, "--source misspelt --target target check --topics a"))
+                .contains("misspelt does not set security.protocol");
+    }
+
+    @Test
     void namesMissingPermissions() throws Exception {
         produce(source, "private", 1);
         commit("audit", "private");
+        produce(source, "public", 1);
+        commit("unrelated", "public");
         writeClient("source-guest", source, "guest", Map.of());
         writeClient("target-guest", target, "guest", Map.of());
 
@@ -156,7 +201,8 @@ class MirrorCommandIT {
                         "source needs the permissions [READ, DESCRIBE_CONFIGS] on topic private",
                         "target needs the permissions [READ, WRITE, DELETE, ALTER, ALTER_CONFIGS]",
                         "cannot create the mirror private",
-                        "READ on group audit");
+                        "READ on group audit")
+                .doesNotContain("unrelated");
     }
 
     @Test
@@ -193,14 +239,13 @@ class MirrorCommandIT {
             delimiter = '|',
             textBlock =
                     """
-                    stranger | sasl.mechanism    | PLAIN          | Authentication to 127.0.0.1
-                    mirror   | security.protocol | SSL            | Check bootstrap.servers, security.protocol
-                    mirror   | security.protocol | TLS            | must be PLAINTEXT, SSL
-                    mirror   | bootstrap.servers | 127.0.0.1      | must be a list of HOST:PORT
+                    bootstrap.servers | ''             | bootstrap.servers is not set
+                    security.protocol | SSL            | Check bootstrap.servers, security.protocol
+                    security.protocol | TLS            | must be PLAINTEXT, SSL
+                    bootstrap.servers | 127.0.0.1      | must be a list of HOST:PORT
                     """)
-    void explainsWrongSettings(String user, String name, String value, String message)
-            throws IOException {
-        writeClient("wrong", source, user, Map.of(name, value));
+    void explainsWrongSettings(String name, String value, String message) throws IOException {
+        writeClient("wrong", source, "mirror", Map.of(name, value));
         try (Child check = launch("--source wrong --target target check --topics a --json")) {
             await(check, message);
         }

@@ -3,6 +3,7 @@ package dev.odradek.broker.mirror.cli;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
@@ -10,8 +11,8 @@ import dev.odradek.broker.node.NodeReportTag;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.DescribeLogDirsRequest;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,6 +31,14 @@ record BlockingCluster(RemoteCluster remote, Path file) {
         return completedFuture(remote).thenComposeAsync(call, remote.loop()::execute).join();
     }
 
+    /// Runs a call for each item on the event loop, `inFlight` of them in each round trip.
+    <T> void callForEach(
+            Collection<T> items, int inFlight, Function<T, CompletableFuture<?>> call) {
+        call(_ ->
+                Futures.inBatches(items, inFlight, batch -> Futures.all(batch, call))
+                        .thenApply(_ -> true));
+    }
+
     <Q extends Message, R extends Message> R send(Api<Q, R> api, Q request) {
         return call(_ -> remote.sendToAny(api, _ -> request));
     }
@@ -40,7 +49,7 @@ record BlockingCluster(RemoteCluster remote, Path file) {
             try {
                 return call(RemoteCluster::refresh);
             } catch (CompletionException e) {
-                if (attempt == CONNECT_ATTEMPTS) {
+                if (attempt == CONNECT_ATTEMPTS || !MirrorException.isRetriable(e)) {
                     throw new MirrorException(
                             "Cannot connect to the %s. %s. Check bootstrap.servers, security.protocol and the credentials in %s"
                                     .formatted(remote, MirrorException.reason(e), file));
@@ -68,16 +77,8 @@ record BlockingCluster(RemoteCluster remote, Path file) {
     /// Returns the brokers that are known to reject copy writes. Releases that accept them also
     /// send node reports.
     List<Integer> brokersWithoutMirrors() {
-        var request =
-                new DescribeLogDirsRequest()
-                        .topics(List.of())
-                        .unknownTaggedFields(List.of(NodeReportTag.request()));
-        var responses = sendToAll(Apis.DESCRIBE_LOG_DIRS, request).values();
-        responses
-                .values()
-                .removeIf(each ->
-                        each.errorCode() != 0
-                                || NodeReportTag.read(each.unknownTaggedFields()) != null);
+        var responses = sendToAll(Apis.DESCRIBE_LOG_DIRS, NodeReportTag.probe()).values();
+        responses.values().removeIf(each -> !NodeReportTag.isUnsupported(each));
         return List.copyOf(responses.keySet());
     }
 }

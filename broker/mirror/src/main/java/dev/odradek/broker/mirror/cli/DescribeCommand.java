@@ -1,6 +1,7 @@
 package dev.odradek.broker.mirror.cli;
 
 import static dev.odradek.broker.mirror.cli.Output.orUnknown;
+import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.mirror.cluster.ClusterView;
@@ -18,17 +19,22 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 
 /// Shows the state of the mirrors, from the two clusters alone.
 final class DescribeCommand {
+    /// A fetch returns a whole batch, and guarantees one only for its first partition.
+    private static final int FETCHES_IN_FLIGHT = 32;
+
     private final BlockingCluster source;
     private final BlockingCluster target;
     private final Clock clock;
     private final Output output;
     private final SortedMap<TopicPartition, Lag> lags = new TreeMap<>();
-    private final List<String> obstacles = new ArrayList<>();
+    private final Map<TopicPartition, Long> sourceEnds = new TreeMap<>();
+    private final Problems obstacles = new Problems();
 
     DescribeCommand(BlockingCluster source, BlockingCluster target, Clock clock, Output output) {
         this.source = source;
@@ -50,8 +56,9 @@ final class DescribeCommand {
             int leader = to.leader(partition).id();
             if (unable.contains(leader)) {
                 obstacles.add(
-                        "%s waits for another leader, because broker %s cannot mirror"
-                                .formatted(partition, leader));
+                        "Partition ",
+                        partition,
+                        " waits for another leader, because broker " + leader + " cannot mirror");
             }
         }
         try {
@@ -71,9 +78,14 @@ final class DescribeCommand {
             Uuid id = mirror.sourceTopicId();
             if (!mirror.sourceClusterId().equals(from.clusterId())) {
                 obstacles.add(
-                        name + " is a mirror of another cluster, " + mirror.sourceClusterId());
+                        "Topic ",
+                        name,
+                        " is a mirror of another cluster, " + mirror.sourceClusterId());
             } else if (topic == null || !(id.equals(Uuid.ZERO) || id.equals(topic.id()))) {
-                obstacles.add(name + " was deleted in the source, or the user may not describe it");
+                obstacles.add(
+                        "Topic ",
+                        name,
+                        " was deleted in the source, or the user may not describe it");
             } else {
                 names.add(name);
             }
@@ -85,23 +97,34 @@ final class DescribeCommand {
         // The target comes first, so that it cannot overtake the source's values.
         var copied = offsets(target, LogOffset.END, partitions);
         var starts = offsets(source, LogOffset.START, partitions);
-        var ends = offsets(source, LogOffset.END, List.copyOf(starts.keySet()));
+        sourceEnds.putAll(offsets(source, LogOffset.END, List.copyOf(starts.keySet())));
+        var lagging = new TreeMap<TopicPartition, Long>();
         for (TopicPartition partition : partitions) {
-            Lag lag = Lag.UNKNOWN;
+            lags.put(partition, Lag.UNKNOWN);
             if (copied.get(partition) instanceof Long position
-                    && ends.get(partition) instanceof Long end) {
-                if (position > end) {
+                    && sourceEnds.get(partition) instanceof Long end) {
+                long next = Math.max(position, starts.getOrDefault(partition, 0L));
+                if (next < end) {
+                    lagging.put(partition, next);
+                } else if (next == end) {
+                    lags.put(partition, Lag.NONE);
+                } else if (position > end) {
                     obstacles.add(
                             "%s ends at %s in the source, before its copy at %s"
                                     .formatted(partition, end, position));
                 }
-                long next = Math.max(position, starts.getOrDefault(partition, 0L));
-                lag =
-                        source.call(remote ->
-                                Lag.measure(remote, partition, next, end, clock.wallMs()));
             }
-            lags.put(partition, lag);
         }
+        source.callForEach(
+                lagging.entrySet(),
+                FETCHES_IN_FLIGHT,
+                each -> measure(each.getKey(), each.getValue()));
+    }
+
+    private CompletableFuture<?> measure(TopicPartition partition, long position) {
+        long end = requireNonNull(sourceEnds.get(partition));
+        return Lag.measure(source.remote(), partition, position, end, clock.wallMs())
+                .thenAccept(lag -> lags.put(partition, lag));
     }
 
     private Map<TopicPartition, Long> offsets(
@@ -110,8 +133,9 @@ final class DescribeCommand {
         results.errors()
                 .forEach((partition, error) ->
                         obstacles.add(
-                                "Cannot read %s in the %s: %s"
-                                        .formatted(partition, cluster.remote(), error)));
+                                "Cannot read ",
+                                partition,
+                                " in the " + cluster.remote() + ": " + error));
         return results.values();
     }
 
@@ -132,23 +156,19 @@ final class DescribeCommand {
                         (offset > original.offset() ? ahead : behind).add(group);
                     }
                 }));
-        if (!ahead.isEmpty()) {
-            obstacles.add("Groups " + ahead + " are ahead in the target, and are never moved back");
-        }
+        ahead.forEach(group ->
+                obstacles.add("Group ", group, " is ahead in the target, and is never moved back"));
         if (!behind.isEmpty()) {
-            obstacles.add(
-                    "Groups "
-                            + behind
-                            + " are behind in the target, and wait for "
-                            + slowestPartition());
+            String reason = " is behind in the target, and waits for " + slowestPartition();
+            behind.forEach(group -> obstacles.add("Group ", group, reason));
         }
     }
 
     /// Names the partition whose last stable offset is furthest from the source's end.
     private String slowestPartition() {
-        var partitions = List.copyOf(lags.keySet());
-        var gaps = source.call(remote -> LogOffset.END.read(remote, partitions)).values();
-        var stable = target.call(remote -> LogOffset.LAST_STABLE.read(remote, partitions)).values();
+        var gaps = new TreeMap<>(sourceEnds);
+        var stable =
+                target.call(remote -> LogOffset.LAST_STABLE.read(remote, gaps.keySet())).values();
         gaps.replaceAll((partition, end) -> end - stable.getOrDefault(partition, 0L));
         return gaps.entrySet().stream()
                 .filter(gap -> gap.getValue() > 0)
@@ -189,7 +209,7 @@ final class DescribeCommand {
                                     .field("lagSeconds", lag.seconds())
                                     .field("haltReason", mirror.haltReason()));
         }
-        obstacles.forEach(obstacle -> output.print("obstacle", obstacle));
+        obstacles.print("obstacle", output);
         return isHealthy;
     }
 }

@@ -30,12 +30,12 @@ record Lag(@Nullable Long records, @Nullable Long seconds) {
                 seconds == null || other.seconds == null ? null : Math.max(seconds, other.seconds));
     }
 
-    /// Fetches the source's batch at `position`, if the copy has not reached `end`.
+    /// Fetches the source's batch at `position`, which is before `end`.
     static CompletableFuture<Lag> measure(
             RemoteCluster source, TopicPartition partition, long position, long end, long nowMs) {
         PeerAddress leader = source.view().leaderAddress(partition);
-        if (position >= end || leader == null) {
-            return CompletableFuture.completedFuture(position == end ? NONE : UNKNOWN);
+        if (leader == null) {
+            return CompletableFuture.completedFuture(UNKNOWN);
         }
         var first =
                 new FetchPartition()

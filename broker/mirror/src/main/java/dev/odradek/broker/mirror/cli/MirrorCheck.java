@@ -8,6 +8,7 @@ import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.AclOperation.WRITE;
 
 import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.broker.mirror.groups.GroupOffsets;
@@ -31,10 +32,13 @@ import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.MetadataRequest.MetadataRequestTopic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds what would prevent mirroring, and changes nothing.
 final class MirrorCheck {
@@ -44,17 +48,22 @@ final class MirrorCheck {
     private static final int METADATA_OPERATIONS_SINCE = 8;
     private static final int UNKNOWN_OPERATIONS = Integer.MIN_VALUE;
     private static final int TOPICS_PER_REQUEST = 50;
+    private static final int HEARTBEATS_IN_FLIGHT = 200;
+    private static final String REPARTITION = "-repartition";
 
     private final BlockingCluster source;
     private final BlockingCluster target;
     private final MirrorOptions options;
     private final Output output;
+    private final Problems errors = new Problems();
+    private final Problems warnings = new Problems();
 
     /// A copier that restarts only warns, because one bad topic or broker must not let the records
     /// of all others expire.
     private boolean isResuming;
 
-    private int errors;
+    /// The target's default, once it has reported it.
+    private int replicationFactor = 1;
 
     MirrorCheck(
             BlockingCluster source, BlockingCluster target, MirrorOptions options, Output output) {
@@ -78,20 +87,36 @@ final class MirrorCheck {
                     "No topic of the source matches --topics, or the user may not describe it");
         }
         topics.removeAll(checkNames(topics, from, to));
-        topics.stream().filter(topic -> topic.endsWith("-repartition")).forEach(this::warnOfPurges);
-        checkBrokers(source);
-        checkBrokers(target);
-        checkTargetSoftware(to);
-        checkPermissions(source, topics, READ, DESCRIBE_CONFIGS);
-        checkPermissions(target, topics, READ, WRITE, DELETE, ALTER, ALTER_CONFIGS);
-        topics.stream()
-                .filter(topic -> !to.topics().containsKey(topic))
-                .gather(Gatherers.<String>windowFixed(TOPICS_PER_REQUEST))
-                .forEach(batch -> checkCreation(batch, from));
-        if (!isResuming) {
-            summarize(topics, from.partitions(topics).size(), checkGroups());
+        var newTopics = topics.stream().filter(topic -> !to.topics().containsKey(topic)).toList();
+        int groups;
+        try {
+            checkBrokers(source);
+            checkBrokers(target);
+            checkTargetSoftware(to);
+            checkPermissions(source, topics, READ, DESCRIBE_CONFIGS);
+            checkPermissions(target, topics, READ, WRITE, DELETE, ALTER, ALTER_CONFIGS);
+            newTopics.stream()
+                    .gather(Gatherers.<String>windowFixed(TOPICS_PER_REQUEST))
+                    .forEach(batch -> checkCreation(batch, from));
+            topics.stream()
+                    .filter(topic -> topic.endsWith(REPARTITION))
+                    .forEach(this::warnOfPurges);
+            if (isResuming) {
+                return true;
+            }
+            warnOfRetention(from.partitions(newTopics));
+            groups = checkGroups(Set.copyOf(topics));
+        } finally {
+            warnings.print(Output.WARNING, output);
+            errors.print(isResuming ? Output.WARNING : Output.ERROR, output);
         }
-        return errors == 0;
+        if (errors.isEmpty()) {
+            var sizes = DiskUsage.read(source);
+            warnOfSpace(sizes.bytes(from.partitions(newTopics)));
+            var partitions = from.partitions(topics);
+            summarize(topics, partitions.size(), groups, sizes.bytes(partitions));
+        }
+        return errors.isEmpty();
     }
 
     /// Returns the topics whose names are taken by anything but a mirror of this source.
@@ -107,33 +132,74 @@ final class MirrorCheck {
         isResuming = hasMirrors && options.command() == MirrorOptions.Command.RUN;
         configs.errors()
                 .forEach((topic, error) ->
-                        fail(
-                                "Cannot read the configs of topic "
-                                        + topic
-                                        + " in the target: "
-                                        + error));
+                        errors.add(
+                                "Cannot read the configs of topic ",
+                                topic,
+                                " in the target: " + error));
         taken.forEach((topic, config) -> {
             if (config.mirror() instanceof TopicMirror mirror) {
-                fail(
-                        "Topic %s in the target is a mirror of another cluster, %s. Check --source"
-                                .formatted(topic, mirror.sourceClusterId()));
+                errors.add(
+                        "Topic ",
+                        topic,
+                        " in the target is a mirror of another cluster, %s. Check --source"
+                                .formatted(mirror.sourceClusterId()));
             } else if (to.leader(new TopicPartition(topic, 0)).epoch()
                     >= TopicMirror.EPOCH_DISTANCE) {
                 // Its leader epochs are all that remains of a mirror after the stop.
-                output.warning("Skipping topic " + topic + ", whose mirror was stopped");
+                warnings.add("Skipping topic ", topic, ", whose mirror was stopped");
             } else {
-                fail(
-                        "Topic %s already exists in the target. Delete it there, or exclude it from --topics"
-                                .formatted(topic));
+                errors.add(
+                        "Topic ",
+                        topic,
+                        " already exists in the target. Delete it there, or exclude it from --topics");
             }
         });
         return taken.keySet();
     }
 
     private void warnOfPurges(String topic) {
-        output.warning(
-                "Kafka Streams purges %s within seconds, so its mirror halts if the copy lags, and no group offsets are copied until you delete that mirror"
-                        .formatted(topic));
+        warnings.add(
+                "Kafka Streams purges ",
+                topic,
+                " within seconds, so its mirror halts if the copy lags, and no group offsets are copied until you delete that mirror");
+    }
+
+    private void warnOfRetention(List<TopicPartition> partitions) {
+        var starts = source.call(remote -> LogOffset.START.read(remote, partitions)).values();
+        starts.values().removeIf(start -> start == 0);
+        var topics =
+                starts.keySet().stream()
+                        .map(TopicPartition::topic)
+                        .distinct()
+                        .filter(topic -> !topic.endsWith(REPARTITION))
+                        .toList();
+        var configs = source.call(remote -> TopicConfigs.read(remote, topics)).values();
+        configs.values().removeIf(each -> !hasRetention(each.values()));
+        for (String topic : configs.keySet()) {
+            warnings.add(
+                    "The source already deletes old records of topic ",
+                    topic,
+                    ", whose mirror halts if retention overtakes the first copy. Raise its retention in the source until the copy has caught up");
+        }
+    }
+
+    private static boolean hasRetention(Map<String, String> configs) {
+        return configs.getOrDefault("cleanup.policy", "").contains("delete")
+                && !("-1".equals(configs.get("retention.ms"))
+                        && "-1".equals(configs.get("retention.bytes")));
+    }
+
+    private void warnOfSpace(@Nullable Long bytes) {
+        if (bytes != null
+                && DiskUsage.read(target).usableBytes() instanceof Long usable
+                && usable < bytes * replicationFactor) {
+            output.warning(
+                    "The new mirrors need %s at replication factor %s, but the target has only %s of usable space. Add disk space, or select fewer topics"
+                            .formatted(
+                                    Output.size(bytes * replicationFactor),
+                                    replicationFactor,
+                                    Output.size(usable)));
+        }
     }
 
     private void checkBrokers(BlockingCluster cluster) {
@@ -144,13 +210,13 @@ final class MirrorCheck {
         var versions = cluster.sendToAll(Apis.API_VERSIONS, request);
         versions.errors()
                 .forEach((id, error) ->
-                        fail(
+                        errors.add(
                                 "Cannot reach broker %s at its advertised address. %s"
                                         .formatted(id, error.message())));
         versions.values()
                 .forEach((id, response) -> {
                     if (!isSupported(response)) {
-                        fail(
+                        errors.add(
                                 "Broker %s of the %s is older than Kafka 2.1. Upgrade it first"
                                         .formatted(id, cluster.remote()));
                     }
@@ -166,7 +232,7 @@ final class MirrorCheck {
     private void checkTargetSoftware(ClusterView to) {
         List<Integer> unable = target.brokersWithoutMirrors();
         if (unable.size() == to.brokers().size()) {
-            fail(
+            errors.add(
                     "The target cannot mirror: all its brokers run Kafka or an older Odradek release. Upgrade them, or check --target");
         } else if (!unable.isEmpty()) {
             output.warning(
@@ -195,9 +261,11 @@ final class MirrorCheck {
             var missing =
                     Stream.of(needed).filter(each -> (granted >> each.code() & 1) == 0).toList();
             if (granted != UNKNOWN_OPERATIONS && !missing.isEmpty()) {
-                fail(
-                        "The user of the %s needs the permissions %s on topic %s"
-                                .formatted(cluster.remote(), missing, topic.name()));
+                errors.add(
+                        "The user of the %s needs the permissions %s on topic "
+                                .formatted(cluster.remote(), missing),
+                        String.valueOf(topic.name()),
+                        "");
             }
         }
     }
@@ -226,51 +294,59 @@ final class MirrorCheck {
             request.topics().add(topic);
         }
         for (var topic : target.send(Apis.CREATE_TOPICS, request).topics()) {
+            replicationFactor = Math.max(replicationFactor, topic.replicationFactor());
             ErrorCode error = ErrorCode.of(topic.errorCode());
             // A second copier may have just created it.
             if (error != ErrorCode.NONE && error != ErrorCode.TOPIC_ALREADY_EXISTS) {
-                fail(
-                        "The target cannot create the mirror %s: %s (%s)"
-                                .formatted(topic.name(), topic.errorMessage(), error));
+                errors.add(
+                        "The target cannot create the mirror ",
+                        topic.name(),
+                        ": %s (%s)".formatted(topic.errorMessage(), error));
             }
         }
     }
 
     /// Returns the number of groups.
-    private int checkGroups() {
+    private int checkGroups(Set<String> topics) {
         var groups = source.call(remote -> new GroupOffsets(remote).read(options.groups()));
         groups.errors()
                 .forEach((group, error) ->
-                        output.warning("Cannot read group " + group + " of the source: " + error));
-        for (String group : groups.values().keySet()) {
-            // A heartbeat without a member changes nothing. Any broker first checks it for Read.
-            var response = target.send(Apis.HEARTBEAT, new HeartbeatRequest().groupId(group));
-            if (response.errorCode() == ErrorCode.GROUP_AUTHORIZATION_FAILED.code()) {
-                fail("The user of the target needs the permission READ on group " + group);
-            }
-        }
+                        warnings.add("Cannot read group ", group, " of the source: " + error));
+        var copied = new TreeMap<>(groups.values());
+        copied.values()
+                .removeIf(offsets ->
+                        offsets.keySet().stream().noneMatch(each -> topics.contains(each.topic())));
+        target.callForEach(copied.keySet(), HEARTBEATS_IN_FLIGHT, this::checkGroup);
         return groups.values().size();
     }
 
-    private void summarize(List<String> topics, int partitions, int groups) {
-        if (errors == 0) {
-            output.print(
-                    "ready",
-                    "Ready to mirror. Topics: %s, partitions: %s, groups: %s"
-                            .formatted(topics.size(), partitions, groups),
-                    json ->
-                            json.field("topics", topics)
-                                    .field("partitions", partitions)
-                                    .field("groups", groups));
-        }
+    /// A heartbeat without a member changes nothing. Any broker first checks it for Read.
+    private CompletableFuture<?> checkGroup(String group) {
+        return target.remote()
+                .sendToAny(Apis.HEARTBEAT, _ -> new HeartbeatRequest().groupId(group))
+                .thenAccept(response -> {
+                    if (response.errorCode() == ErrorCode.GROUP_AUTHORIZATION_FAILED.code()) {
+                        errors.add(
+                                "The user of the target needs the permission READ on group ",
+                                group,
+                                "");
+                    }
+                });
     }
 
-    private void fail(String message) {
-        if (isResuming) {
-            output.warning(message);
-        } else {
-            errors++;
-            output.error(message);
-        }
+    private void summarize(List<String> topics, int partitions, int groups, @Nullable Long bytes) {
+        output.print(
+                "ready",
+                "Ready to mirror. Topics: %s, partitions: %s, groups: %s, size: %s"
+                        .formatted(
+                                topics.size(),
+                                partitions,
+                                groups,
+                                bytes == null ? "unknown" : Output.size(bytes)),
+                json ->
+                        json.field("topics", topics)
+                                .field("partitions", partitions)
+                                .field("groups", groups)
+                                .field("bytes", bytes));
     }
 }

@@ -120,7 +120,17 @@ public final class MirrorTool {
         try {
             var settings =
                     ServerProperties.read(file, List.of(), System.getenv(), plugins::valueSource);
-            String servers = settings.getOrDefault("bootstrap.servers", "");
+            String servers = settings.getOrDefault("bootstrap.servers", "").strip();
+            if (servers.isEmpty()) {
+                throw new InvalidSettingException("bootstrap.servers is not set");
+            }
+            if (!settings.containsKey("security.protocol")
+                    && settings.keySet().stream()
+                            .anyMatch(name -> name.matches("(ssl|sasl)\\..*"))) {
+                output.warning(
+                        file
+                                + " does not set security.protocol, so its TLS and SASL settings are ignored");
+            }
             var bootstrap = Stream.of(servers.split(",")).map(MirrorTool::address).toList();
             PeerChannels channels = network.channels(settings);
             return new BlockingCluster(

@@ -9,14 +9,23 @@ import org.jspecify.annotations.Nullable;
 /// Prints each result as a line of text, or as a JSON object with a `type` and that line as its
 /// `message`.
 record Output(PrintStream out, PrintStream err, boolean isJson) {
+    static final String WARNING = "warning";
+    static final String ERROR = "error";
+
     void print(String type, String message) {
         print(type, message, _ -> {});
     }
 
     void print(String type, String message, Consumer<JsonText> fields) {
-        JsonText json = new JsonText().open().field("type", type);
-        fields.accept(json);
-        out.println(isJson ? json.field("message", message).close() : message);
+        if (isJson) {
+            JsonText json = new JsonText().open().field("type", type);
+            fields.accept(json);
+            out.println(json.field("message", message).close());
+        } else if (type.equals(WARNING) || type.equals(ERROR)) {
+            err.println(type + ": " + message);
+        } else {
+            out.println(message);
+        }
     }
 
     void heading(String line) {
@@ -26,19 +35,15 @@ record Output(PrintStream out, PrintStream err, boolean isJson) {
     }
 
     void warning(String message) {
-        problem("warning", message);
+        print(WARNING, message);
     }
 
     void error(String message) {
-        problem("error", message);
+        print(ERROR, message);
     }
 
-    private void problem(String type, String message) {
-        if (isJson) {
-            print(type, message);
-        } else {
-            err.println(type + ": " + message);
-        }
+    static String size(long bytes) {
+        return bytes < 1e9 ? "%.1f MB".formatted(bytes / 1e6) : "%.1f GB".formatted(bytes / 1e9);
     }
 
     static String orUnknown(@Nullable Long value) {

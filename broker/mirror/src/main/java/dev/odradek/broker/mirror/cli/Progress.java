@@ -45,10 +45,10 @@ record Progress(long timeMs, long copiedBytes, Map<TopicPartition, CopyProgress>
                         : "%d:%02d:%02d".formatted(seconds / 3600, seconds / 60 % 60, seconds % 60);
         output.print(
                 "progress",
-                "Partitions: %s, copied: %.1f MB at %.1f MB/s, records left: %s, time left: %s"
+                "Partitions: %s, copied: %s at %.1f MB/s, records left: %s, time left: %s"
                         .formatted(
                                 partitions.size(),
-                                copiedBytes / 1e6,
+                                Output.size(copiedBytes),
                                 rate / 1e6,
                                 Output.orUnknown(lag),
                                 time),
