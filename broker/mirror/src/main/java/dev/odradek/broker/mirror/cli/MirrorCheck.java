@@ -50,6 +50,8 @@ final class MirrorCheck {
     private static final int TOPICS_PER_REQUEST = 50;
     private static final int HEARTBEATS_IN_FLIGHT = 200;
     private static final String REPARTITION = "-repartition";
+    private static final List<String> TIERING =
+            List.of("remote.storage.enable", "confluent.tier.enable", "redpanda.remote.write");
 
     private final BlockingCluster source;
     private final BlockingCluster target;
@@ -104,7 +106,9 @@ final class MirrorCheck {
             if (isResuming) {
                 return true;
             }
-            warnOfRetention(from.partitions(newTopics));
+            var configs = source.call(remote -> TopicConfigs.read(remote, newTopics)).values();
+            configs.forEach(this::warnOfTiering);
+            warnOfRetention(configs, from);
             groups = checkGroups(Set.copyOf(topics));
         } finally {
             warnings.print(Output.WARNING, output);
@@ -164,18 +168,28 @@ final class MirrorCheck {
                 " within seconds, so its mirror halts if the copy lags, and no group offsets are copied until you delete that mirror");
     }
 
-    private void warnOfRetention(List<TopicPartition> partitions) {
-        var starts = source.call(remote -> LogOffset.START.read(remote, partitions)).values();
-        starts.values().removeIf(start -> start == 0);
-        var topics =
-                starts.keySet().stream()
-                        .map(TopicPartition::topic)
-                        .distinct()
+    private void warnOfTiering(String topic, TopicConfigs configs) {
+        if (TIERING.stream().map(configs.values()::get).anyMatch("true"::equals)) {
+            warnings.add(
+                    "Topic ",
+                    topic,
+                    " is tiered in the source. Its remote records are copied too, but the size may omit them");
+        }
+    }
+
+    private void warnOfRetention(Map<String, TopicConfigs> configs, ClusterView from) {
+        var expiring =
+                configs.entrySet().stream()
+                        .filter(each -> hasRetention(each.getValue().values()))
+                        .map(Map.Entry::getKey)
                         .filter(topic -> !topic.endsWith(REPARTITION))
                         .toList();
-        var configs = source.call(remote -> TopicConfigs.read(remote, topics)).values();
-        configs.values().removeIf(each -> !hasRetention(each.values()));
-        for (String topic : configs.keySet()) {
+        var starts =
+                source.call(remote -> LogOffset.START.read(remote, from.partitions(expiring)))
+                        .values();
+        starts.values().removeIf(start -> start == 0);
+        for (String topic :
+                starts.keySet().stream().map(TopicPartition::topic).distinct().toList()) {
             warnings.add(
                     "The source already deletes old records of topic ",
                     topic,

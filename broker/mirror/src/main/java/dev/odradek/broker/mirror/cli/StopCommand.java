@@ -2,6 +2,7 @@ package dev.odradek.broker.mirror.cli;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.mirror.MirrorStop;
+import dev.odradek.broker.mirror.topics.OpenTransaction;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a [MirrorStop], and prints its result.
@@ -23,19 +24,8 @@ record StopCommand(@Nullable BlockingCluster source, BlockingCluster target, Out
         MirrorStop.Result result =
                 target.call(_ ->
                         source == null
-                                ? stop.now()
+                                ? stop.now(this::printAborted)
                                 : stop.planned(source.remote(), options.groups()));
-        for (var each : result.aborted()) {
-            output.print(
-                    "aborted",
-                    "Aborted the transaction of producer %s in %s, from offset %s"
-                            .formatted(each.producerId(), each.partition(), each.firstOffset()),
-                    json ->
-                            json.field("topic", each.partition().topic())
-                                    .field("partition", each.partition().partition())
-                                    .field("producerId", Long.toString(each.producerId()))
-                                    .field("firstOffset", each.firstOffset()));
-        }
         result.warnings().forEach(output::warning);
         for (String topic : result.topics()) {
             output.print(
@@ -47,5 +37,17 @@ record StopCommand(@Nullable BlockingCluster source, BlockingCluster target, Out
             output.warning("The target has no mirror that matches " + options.topics());
         }
         return true;
+    }
+
+    private void printAborted(OpenTransaction each) {
+        output.print(
+                "aborted",
+                "Aborted the transaction of producer %s in %s, from offset %s"
+                        .formatted(each.producerId(), each.partition(), each.firstOffset()),
+                json ->
+                        json.field("topic", each.partition().topic())
+                                .field("partition", each.partition().partition())
+                                .field("producerId", Long.toString(each.producerId()))
+                                .field("firstOffset", each.firstOffset()));
     }
 }

@@ -104,6 +104,13 @@ class LargeClusterTest {
                 .contains("need 6.0 GB at replication factor 2", "only 4.0 GB");
     }
 
+    @Test
+    void warnsThatTheSizeOmitsRemoteRecords() throws Exception {
+        source.topic("t7").configs.put("remote.storage.enable", "true");
+
+        assertThat(check().getFirst()).startsWith("warning: Topic t7 is tiered");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "delete, 1000, 1",
