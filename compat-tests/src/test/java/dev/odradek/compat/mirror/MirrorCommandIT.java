@@ -251,6 +251,16 @@ class MirrorCommandIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"sasl.mechanism", "sasl.jaas.config"})
+    void namesMisspeltSaslKey(String key) throws IOException {
+        String settings = Files.readString(files.resolve("target"));
+        Files.writeString(files.resolve("typo"), settings.replace(key, key + "s"));
+
+        assertThat(mirror(1, "--source source --target typo describe"))
+                .contains(key + " is not set");
+    }
+
     private Node node(String name) {
         var settings = new HashMap<>(certificates.settings("node"));
         settings.put(

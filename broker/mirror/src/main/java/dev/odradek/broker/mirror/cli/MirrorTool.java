@@ -20,6 +20,7 @@ import dev.odradek.broker.plugin.Plugins;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import net.sourceforge.argparse4j.inf.ArgumentParser;
@@ -124,13 +125,7 @@ public final class MirrorTool {
             if (servers.isEmpty()) {
                 throw new InvalidSettingException("bootstrap.servers is not set");
             }
-            if (!settings.containsKey("security.protocol")
-                    && settings.keySet().stream()
-                            .anyMatch(name -> name.matches("(ssl|sasl)\\..*"))) {
-                output.warning(
-                        file
-                                + " does not set security.protocol, so its TLS and SASL settings are ignored");
-            }
+            checkSecurity(file, settings);
             var bootstrap = Stream.of(servers.split(",")).map(MirrorTool::address).toList();
             PeerChannels channels = network.channels(settings);
             return new BlockingCluster(
@@ -140,6 +135,29 @@ public final class MirrorTool {
                     file);
         } catch (InvalidSettingException e) {
             throw new MirrorException("Cannot use " + file + ". " + e.line());
+        }
+    }
+
+    /// Reports missing keys in a client's terms. Later errors would name a listener's settings.
+    private void checkSecurity(Path file, Map<String, String> settings) {
+        if (!settings.containsKey("security.protocol")
+                && settings.keySet().stream().anyMatch(name -> name.matches("(ssl|sasl)\\..*"))) {
+            output.warning(
+                    file
+                            + " does not set security.protocol, so its TLS and SASL settings are ignored");
+        }
+        if (!settings.getOrDefault("security.protocol", "").matches("(?i)SASL.*")) {
+            return;
+        }
+        String jaas = settings.get("sasl.jaas.config");
+        if (jaas == null && System.getProperty("java.security.auth.login.config") == null) {
+            throw new InvalidSettingException("sasl.jaas.config is not set, but SASL needs it");
+        }
+        if (jaas != null
+                && jaas.contains("org.apache.kafka.")
+                && !settings.containsKey("sasl.mechanism")) {
+            throw new InvalidSettingException(
+                    "sasl.mechanism is not set, and its default, GSSAPI, does not match sasl.jaas.config");
         }
     }
 
