@@ -14,11 +14,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,50 +41,74 @@ class FlinkIT {
     }
 
     @Test
-    void jobResumesFromItsCheckpointOnMirror(@TempDir Path checkpoints) throws IOException {
+    void jobResumesFromItsSavepointOnMirror() throws IOException {
+        var savepoint = new AtomicReference<String>();
         MovedApplication.check(
                 "flink-mirror",
                 "copy",
-                node -> start(node, checkpoints, "job", "INCREMENTING", false),
-                FlinkIT::killAfterIdleCheckpoint);
+                node -> {
+                    if (savepoint.get() instanceof String path) {
+                        return resume(node, path);
+                    }
+                    Child job = stopWithSavepoint(node);
+                    savepoint.set(job.out().strip());
+                    return job;
+                },
+                Child::close);
     }
 
-    /// A job commits the transactions in its checkpoint again, which only their own cluster knows.
-    private static void killAfterIdleCheckpoint(Child job) {
-        long before = completedCheckpoints(job);
-        Await.until(
-                "a checkpoint without transactions", () -> completedCheckpoints(job) >= before + 2);
-        job.kill();
+    /// Takes no checkpoint, so that the savepoint holds the transactions of all the output.
+    private static Child stopWithSavepoint(Node node) {
+        Child job =
+                start(
+                        node,
+                        "job",
+                        "-Dcopy.records=" + MovedApplication.THIRD,
+                        "-Dexecution.checkpointing.interval=1h",
+                        "-Dexecution.checkpointing.min-pause=1h");
+        assertThat(job.awaitExit(TIMEOUT)).as(job.printed()).isZero();
+        return job;
     }
 
-    private static long completedCheckpoints(Child job) {
-        return job.err().lines().filter(line -> line.contains("Completed checkpoint")).count();
+    /// A restored sink commits its transactions again, which only their own cluster knows. A new
+    /// UID discards them.
+    private static Child resume(Node node, String savepoint) {
+        String restore = "-Dexecution.state-recovery.path=" + savepoint;
+        try (Child unchanged = start(node, "unchanged", restore)) {
+            Await.within(TIMEOUT)
+                    .showing(unchanged::printed)
+                    .until(
+                            "a failed commit",
+                            () -> unchanged.err().contains("InvalidPidMappingException"));
+        }
+        return start(
+                node,
+                "job",
+                restore,
+                "-Dcopy.sink=moved",
+                "-Dexecution.state-recovery.ignore-unclaimed-state=true");
     }
 
     /// The first job halts itself between a checkpoint and its commit, a window that a kill would
     /// rarely hit.
     private static Child launch(Node node, String name, String naming) {
-        Path checkpoints = node.directory().resolve("checkpoints");
-        boolean first = !Files.exists(checkpoints);
-        Child job = start(node, checkpoints, name, naming, first);
+        boolean first = !Files.exists(checkpoints(node));
+        Child job = start(node, name, "-Dcopy.naming=" + naming, "-Dcopy.halt=" + first);
         if (first) {
             assertThat(job.awaitExit(TIMEOUT)).as(job.printed()).isEqualTo(137);
         }
         return job;
     }
 
-    private static Child start(
-            Node node, Path checkpoints, String name, String naming, boolean haltsBeforeCommit) {
+    private static Child start(Node node, String name, String... properties) {
         Path built = Home.checkout().resolve("compat-tests/flink/target");
         if (!Files.isDirectory(built.resolve("lib"))) {
             Requirement.missing("Apache Flink", "mvn -Plong -pl compat-tests/flink package");
         }
-        return Child.start(
-                node.directory(),
-                name,
-                Map.of(),
+        var command = new ArrayList<>(List.of(Home.java()));
+        command.addAll(List.of(properties));
+        command.addAll(
                 List.of(
-                        Home.java(),
                         "-Xmx384m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
@@ -94,8 +119,11 @@ class FlinkIT {
                         CopiedOnce.ORIGINAL,
                         "copy",
                         Integer.toString(CopiedOnce.PARTITIONS),
-                        checkpoints.toString(),
-                        naming,
-                        Boolean.toString(haltsBeforeCommit)));
+                        checkpoints(node).toString()));
+        return Child.start(node.directory(), name, Map.of(), command);
+    }
+
+    private static Path checkpoints(Node node) {
+        return node.directory().resolve("checkpoints");
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.logging.Logger;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.serialization.SimpleStringSchema;
@@ -17,6 +18,7 @@ import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.sink.TransactionNamingStrategy;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.connector.kafka.source.reader.deserializer.KafkaRecordDeserializationSchema;
+import org.apache.flink.core.execution.SavepointFormatType;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
@@ -24,19 +26,24 @@ import org.jspecify.annotations.Nullable;
 /// A Flink job that runs in a separate process. It copies numbered records exactly once, record `n`
 /// to partition `n % partitions`, and resumes from the newest checkpoint in the directory.
 ///
-/// Arguments: `<bootstrap> <from> <to> <partitions> <checkpoint directory> <transaction naming
-/// strategy> <whether to halt before a commit>`.
+/// Arguments: `<bootstrap> <from> <to> <partitions> <checkpoint directory>`. System properties
+/// override Flink's settings, and set these options:
+///
+/// - `copy.naming`: the transaction naming strategy
+/// - `copy.sink`: the sink's UID
+/// - `copy.halt`: whether to halt before a commit
+/// - `copy.records`: the number of records after which to stop and print the path of a savepoint
 public final class FlinkCopy {
     private static final int KILLED_EXIT_STATUS = 137;
     private static final Logger COORDINATOR =
             Logger.getLogger("org.apache.flink.runtime.checkpoint.CheckpointCoordinator");
+    private static final Semaphore COPIED = new Semaphore(0);
 
-    private static volatile boolean hasCopied;
     private static volatile boolean checkpointHasRecords;
 
     private FlinkCopy() {}
 
-    /// Runs until the process is killed.
+    /// Runs until the process is killed, or the job has stopped.
     public static void main(String[] arguments) throws Exception {
         String bootstrap = arguments[0];
         String to = arguments[2];
@@ -56,7 +63,8 @@ public final class FlinkCopy {
                         .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE)
                         .setTransactionalIdPrefix(to)
                         .setTransactionNamingStrategy(
-                                TransactionNamingStrategy.valueOf(arguments[5]))
+                                TransactionNamingStrategy.valueOf(
+                                        System.getProperty("copy.naming", "INCREMENTING")))
                         // Flink's default exceeds the broker's maximum.
                         .setProperty("transaction.timeout.ms", "600000")
                         .setRecordSerializer(
@@ -70,11 +78,23 @@ public final class FlinkCopy {
         var job =
                 StreamExecutionEnvironment.createLocalEnvironment(
                         partitions, settings(Path.of(arguments[4])));
-        job.fromSource(source, WatermarkStrategy.noWatermarks(), "original").sinkTo(sink);
-        if (Boolean.parseBoolean(arguments[6])) {
+        job.fromSource(source, WatermarkStrategy.noWatermarks(), "original")
+                .uid("source")
+                .sinkTo(sink)
+                .uid(System.getProperty("copy.sink", "sink"));
+        if (Boolean.getBoolean("copy.halt")) {
             haltBeforeCommit();
         }
-        job.execute();
+        if (Integer.getInteger("copy.records") instanceof Integer records) {
+            var client = job.executeAsync();
+            COPIED.acquire(records);
+            String directory = Path.of(arguments[4]).toUri().toString();
+            System.out.println(
+                    client.stopWithSavepoint(false, directory, SavepointFormatType.CANONICAL)
+                            .get());
+        } else {
+            job.execute();
+        }
     }
 
     private static Configuration settings(Path checkpoints) throws IOException {
@@ -103,6 +123,8 @@ public final class FlinkCopy {
                 .ifPresent(checkpoint ->
                         settings.setString(
                                 "execution.state-recovery.path", checkpoint.toUri().toString()));
+        System.getProperties()
+                .forEach((name, value) -> settings.setString(name.toString(), value.toString()));
         return settings;
     }
 
@@ -128,7 +150,7 @@ public final class FlinkCopy {
     private static void haltBeforeCommit() {
         COORDINATOR.setFilter(entry -> {
             if (entry.getMessage().startsWith("Triggering checkpoint")) {
-                checkpointHasRecords = hasCopied;
+                checkpointHasRecords = COPIED.availablePermits() > 0;
             } else if (checkpointHasRecords
                     && entry.getMessage().startsWith("Completed checkpoint")) {
                 Runtime.getRuntime().halt(KILLED_EXIT_STATUS);
@@ -143,7 +165,7 @@ public final class FlinkCopy {
         @Override
         public int partition(
                 String value, byte @Nullable [] key, byte[] bytes, String topic, int[] partitions) {
-            hasCopied = true;
+            COPIED.release();
             return (int)
                     (Long.parseLong(value.substring(0, value.indexOf(' '))) % partitions.length);
         }
