@@ -31,7 +31,8 @@ jvm+=("-Dorg.xerial.snappy.lib.path=$native/$machine")
 for agent in "$jdk"/lib/libmanagement_agent.*; do
   [ -e "$agent" ] && jvm+=(--add-modules=jdk.management.agent) && break
 done
-odradek_use_cache "$broker_folder/odradek.aot" "$jdk"
+# A mirror's copier would map the whole cache, but use few of its classes.
+[[ "$main_class $* " == *.MirrorTool*" run "* ]] || odradek_use_cache "$broker_folder/odradek.aot" "$jdk"
 jvm+=("-Dodradek.home=$base_dir")
 # Set here because an agent may initialize logging first. The JDK's own log manager would lose the node's shutdown messages.
 jvm+=(-Djava.util.logging.manager=dev.odradek.broker.logging.NodeLogManager)
