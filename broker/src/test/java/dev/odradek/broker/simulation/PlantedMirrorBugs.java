@@ -59,7 +59,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.groups.GroupFollower",
                                             "finish",
                                             "requireVerified"))
-                            .foundBy(MirrorClients.OFFSETS_BEHIND_DATA, 6, LONG),
+                            .foundBy(MirrorClients.OFFSETS_BEHIND_DATA, 8, LONG),
                     bug(144, "EXPIRED_RECORDS_SKIPPED")
                             .describedAs(
                                     "The copy continues at the log start that has overtaken it")

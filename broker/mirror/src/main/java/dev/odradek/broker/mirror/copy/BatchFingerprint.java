@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Identifies a batch in a way that survives compaction, which thins each replica differently.
 ///
+/// @param baseOffset -1 if the copy no longer has its last batch
 /// @param checksums of the last records, by offset
-record BatchFingerprint(long producerId, Map<Long, Integer> checksums) {
-    static final BatchFingerprint NONE = new BatchFingerprint(BatchLayout.NO_PRODUCER_ID, Map.of());
+record BatchFingerprint(long baseOffset, long producerId, Map<Long, Integer> checksums) {
+    static final BatchFingerprint NONE =
+            new BatchFingerprint(-1, BatchLayout.NO_PRODUCER_ID, Map.of());
 
     private static final int RECORDS_MAX = 16;
 
@@ -37,7 +39,7 @@ record BatchFingerprint(long producerId, Map<Long, Integer> checksums) {
                 }
             }
         }
-        return new BatchFingerprint(batch.producerId(), checksums);
+        return new BatchFingerprint(batch.baseOffset(), batch.producerId(), checksums);
     }
 
     private static long checksum(@Nullable ByteBuf bytes) {
@@ -51,21 +53,25 @@ record BatchFingerprint(long producerId, Map<Long, Integer> checksums) {
 
     /// Whether the source's batch cannot be the origin of this one, the last of a copy.
     ///
-    /// @param original covers the last offset of the copy, unless it begins at or after `end`
+    /// @param original the source's first batch at or after the offsets of this one
     /// @param rewritten `original` as it would be copied
-    boolean contradicts(RecordBatchView original, ByteBuf rewritten, long end) {
+    boolean contradicts(
+            RecordBatchView original, ByteBuf rewritten, long end, boolean isCompacted) {
         BatchFingerprint other = of(rewritten, end);
         var batch = new RecordBatchView().wrap(rewritten, rewritten.readerIndex());
-        // The copy of a gap has neither records nor a producer.
-        if (equals(NONE) || (original.isControl() ? original : batch).baseOffset() >= end) {
+        if ((original.isControl() ? original : batch).baseOffset() >= end) {
             return false;
         }
-        boolean isForeignControl = original.isControl() && !batch.isControl();
         // Compaction keeps the last offset of a batch, except in the old formats.
-        boolean endsElsewhere =
-                original.magic() == BatchLayout.MAGIC && original.nextOffset() != end;
+        if (original.magic() == BatchLayout.MAGIC && original.nextOffset() != end) {
+            return true;
+        }
+        if (checksums.isEmpty() && producerId == BatchLayout.NO_PRODUCER_ID) {
+            // Without compaction, only a gap or a foreign control batch leaves such a copy.
+            return baseOffset >= 0 && !isCompacted && !other.checksums.isEmpty();
+        }
+        boolean isForeignControl = original.isControl() && !batch.isControl();
         return isForeignControl
-                || endsElsewhere
                 || producerId != other.producerId
                 || checksums.entrySet().stream()
                         .anyMatch(own ->

@@ -429,7 +429,8 @@ final class PartitionCopy {
     /// The offset that a request names.
     long offset(Call call) {
         return switch (call) {
-            case READ_TAIL, COMPARE -> end() - 1;
+            case READ_TAIL -> end() - 1;
+            case COMPARE -> verification.comparedOffset();
             case TRIM -> sourceStart;
             default -> gapEnd >= 0 ? gapEnd - 1 : fetchOffset;
         };

@@ -84,11 +84,19 @@ final class Verification {
         }
     }
 
+    /// The first offset of the last batch, because its last one may lie in a gap of another
+    /// history.
+    long comparedOffset() {
+        return tail.baseOffset() < 0
+                ? copy.end() - 1
+                : Math.max(tail.baseOffset(), copy.sourceStart());
+    }
+
     void compare(Fetched fetched) {
         RecordBatchView batch = fetched.firstBatch();
         if (batch != null) {
             RewrittenBatches first = requireNonNull(copy.rewrite(batch.slice(), 0));
-            if (tail.contradicts(batch, first.bytes(), copy.end())) {
+            if (tail.contradicts(batch, first.bytes(), copy.end(), copy.isCompacted())) {
                 copy.halt(
                         "the source's records before offset %s differ from the copy"
                                 .formatted(copy.end()));

@@ -98,11 +98,26 @@ class RewrittenBatchesTest {
         assertThat(contradicts(foreignControl(), foreignControl())).isFalse();
     }
 
+    @Test
+    void recordsContradictAnEmptyCopyUnlessCompactionExplainsIt() {
+        assertThat(contradicts(foreignControl(), batch(-1, 1, "a", "b"), false)).isTrue();
+        assertThat(contradicts(batch(-1, 1), batch(-1, 1, "a", "b"), true)).isFalse();
+        assertThat(contradicts(batch(-1, 1), batch(-1, 2, "a", "b", "c"), true)).isTrue();
+    }
+
     private static boolean contradicts(ByteBuf copied, ByteBuf original) {
+        return contradicts(copied, original, false);
+    }
+
+    private static boolean contradicts(ByteBuf copied, ByteBuf original, boolean isCompacted) {
         var copy = Objects.requireNonNull(RewrittenBatches.rewrite(copied, 0, -1, MIRROR));
         var again = Objects.requireNonNull(RewrittenBatches.rewrite(original, 0, -1, MIRROR));
         return BatchFingerprint.of(copy.bytes(), copy.end())
-                .contradicts(new RecordBatchView().wrap(original, 0), again.bytes(), copy.end());
+                .contradicts(
+                        new RecordBatchView().wrap(original, 0),
+                        again.bytes(),
+                        copy.end(),
+                        isCompacted);
     }
 
     private static ByteBuf batch(long producerId, long lastOffset, String... values) {
