@@ -144,6 +144,16 @@ class RecordCopierTest {
     }
 
     @Test
+    void haltsIfAShorterBatchAndAGapReplaceTheLastCopiedBatch() {
+        original.append("a", "b");
+        start().close();
+        original.truncate(0).append("x").end = 5;
+        original.append("c");
+        start();
+        assertHalts("differ from the copy", "0=a", "1=b");
+    }
+
+    @Test
     void continuesAfterCompactionRemovedTheLastCopiedBatch() {
         tombstoneRetentionMs = 60_000;
         original.append("a").append("b");
