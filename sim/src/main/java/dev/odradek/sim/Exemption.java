@@ -221,6 +221,10 @@ public enum Exemption {
             "A broker closes while the store hangs",
             "It does not wait for the downloads that hold the buffers"),
 
+    DELETED_RECORD_WITHOUT_EPOCH(
+            "CommittedEpochsAgree",
+            "a deleted record that has no leader epoch, on a replica whose log starts before it",
+            "As in Kafka, a lost checkpoint lowers the log start offset, but does not restore the epochs"),
     EPOCH_FILE_DELETED(
             "CommittedEpochsAgree",
             "The epochs of remote records, on a broker whose epoch files were deleted",
@@ -355,6 +359,10 @@ public enum Exemption {
             "OffsetsBehindData, PlannedStopLosesNothing",
             "group offsets that depend on a topic whose source has lost records",
             "They may be ahead of the data in the source too"),
+    HALTED_MIRROR_STOPPED(
+            "OffsetsBehindData",
+            "group offsets that depend on a halted mirror, once the operator has stopped it",
+            "That gives up its missing records, and is how the operator releases the groups"),
     COMPARED_BATCH_GONE(
             "NoSilentGap",
             "a source that has changed its history and has no batch where the last copied one was",

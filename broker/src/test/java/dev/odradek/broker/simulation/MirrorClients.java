@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// Applications that switch to the target at any time. A producer retries its first batch until a
 /// partition accepts it, and a consumer reads its group's offsets.
@@ -40,6 +41,7 @@ final class MirrorClients {
     private final SimCluster cluster;
     private final SourceCluster source;
     private final Function<TopicPartition, MirroredPartition> copies;
+    private final Predicate<String> isGivenUp;
     private final SplittableRandom random;
     private final ClusterClient client;
     private final CoordinatorClient coordinators;
@@ -50,10 +52,12 @@ final class MirrorClients {
     MirrorClients(
             SimCluster cluster,
             SourceCluster source,
-            Function<TopicPartition, MirroredPartition> copies) {
+            Function<TopicPartition, MirroredPartition> copies,
+            Predicate<String> isGivenUp) {
         this.cluster = cluster;
         this.source = source;
         this.copies = copies;
+        this.isGivenUp = isGivenUp;
         this.random = cluster.newRandom();
         this.client =
                 cluster.newClient(
@@ -192,8 +196,9 @@ final class MirrorClients {
             ViolationException.check(
                     copied >= end
                             || copies.apply(name).hasLost()
-                            || Exemption.SOURCE_LOST_RECORDS.appliesIf(
-                                    source.mayHalt(name.topic())),
+                            || Exemption.SOURCE_LOST_RECORDS.appliesIf(source.mayHalt(name.topic()))
+                            || Exemption.HALTED_MIRROR_STOPPED.appliesIf(
+                                    isGivenUp.test(name.topic())),
                     OFFSETS_BEHIND_DATA,
                     "the group is at offset %d of %s, which needs %s up to %d, but the copy ends at %d",
                     commit.offset(),

@@ -51,7 +51,12 @@ final class MirrorWorkload implements Workload {
         this.random = cluster.newRandom();
         this.source = new SourceCluster(cluster);
         this.commands = new MirrorCommands(cluster, source);
-        this.clients = new MirrorClients(cluster, source, this::copy);
+        this.clients =
+                new MirrorClients(
+                        cluster,
+                        source,
+                        this::copy,
+                        topic -> halted.contains(topic) && !mirrors.containsKey(topic));
         this.isPlanned = random.nextBoolean();
         cluster.timeline.afterEachStep(this::inspect);
     }

@@ -268,6 +268,10 @@ final class ReplicationLedger {
                             expected != NOT_COMMITTED
                                     && epoch < expected
                                     && isHighWatermarkInGap(node, log))
+                    && !Exemption.DELETED_RECORD_WITHOUT_EPOCH.appliesIf(
+                            epoch == -1
+                                    && expected != NOT_COMMITTED
+                                    && highWatermark <= known.deleted.requested())
                     && !Exemption.PERMITTED_LOSS.appliesIf(known.isLost(highWatermark - 1, 0))) {
                 check(
                         false,
