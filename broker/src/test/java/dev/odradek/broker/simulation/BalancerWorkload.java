@@ -96,13 +96,13 @@ final class BalancerWorkload implements Workload {
         ledger.onFaultsEnded();
         operator.end();
         faults.end();
+        // Workloads that settle earlier may need to write. And new replicas of tiered topics wait
+        // for the remote log metadata, which may have no room to be rebuilt.
+        cluster.operator.schedule(REBUILD_WAIT_MS, this::lowerMinIsr);
     }
 
     @Override
     public void settle() {
-        // New replicas of tiered topics wait for the remote log metadata, which may have no room to
-        // be rebuilt.
-        cluster.operator.schedule(REBUILD_WAIT_MS, this::lowerMinIsr);
         Timeline timeline = cluster.timeline;
         timeline.awaitPassing(
                 CHECK_MS,
