@@ -170,7 +170,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     ///   because clients would otherwise wait indefinitely for it to lead the directory's
     ///   partitions
     public void directoryOffline(Uuid directory, long timeoutMs, Runnable onTimeout) {
-        queue.execute(() -> {
+        // A directory can fail while the node stops, and its cleanup must still run.
+        queue.tryExecute(() -> {
             if (offlineDirectories.add(directory)) {
                 queue.schedule(
                         timeoutMs,

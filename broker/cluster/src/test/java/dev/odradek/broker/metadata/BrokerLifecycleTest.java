@@ -505,6 +505,17 @@ class BrokerLifecycleTest {
     }
 
     @Test
+    void ignoresDirectoryFailureAfterTheNodeHasStopped() {
+        var stopped = new AtomicBoolean();
+        queue.close();
+
+        lifecycle.directoryOffline(new Uuid(5, 5), 100, () -> stopped.set(true));
+        tasks.runForMs(200);
+
+        assertThat(stopped).isFalse();
+    }
+
+    @Test
     void lateResponseDoesNotStartSecondHeartbeatTimer() {
         var _ = lifecycle.register();
         tasks.runDue();
