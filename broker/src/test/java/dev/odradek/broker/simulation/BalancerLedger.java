@@ -194,7 +194,9 @@ final class BalancerLedger {
         long nowMs = clock.monotonicMs();
         lastDirectoryMoveMs = nowMs;
         List<RequestedBalance> acting =
-                recentSettings(nowMs - ORDER_AGE_MS_MAX).filter(RequestedBalance::acts).toList();
+                recentSettings(disks.sinceMs(nowMs, ORDER_AGE_MS_MAX))
+                        .filter(RequestedBalance::acts)
+                        .toList();
         if (acting.stream()
                 .noneMatch(settings -> disks.hadRoom(target, partition, settings, nowMs))) {
             onFailure.accept(

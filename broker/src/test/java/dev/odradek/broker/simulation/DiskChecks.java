@@ -53,6 +53,11 @@ final class DiskChecks {
         samples.inspect();
     }
 
+    /// Returns the time `ageMs` ago, or that long before a stall in this period began.
+    long sinceMs(long nowMs, long ageMs) {
+        return Math.min(nowMs - ageMs, samples.recent(nowMs, ageMs).getLast().timeMs());
+    }
+
     void sample(long nowMs) {
         samples.add(nowMs);
     }

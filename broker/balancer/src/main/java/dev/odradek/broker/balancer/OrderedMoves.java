@@ -43,6 +43,8 @@ final class OrderedMoves implements HeartbeatExtension {
     // move is not overruled.
     private final Map<DirectoryMoveOrder, ErrorCode> outcomes = new LinkedHashMap<>();
     private final Set<DirectoryMoveOrder> started = new HashSet<>();
+    // The controller repeats an order until it has the outcome. The worker reads this too.
+    private volatile List<DirectoryMoveOrder> orders = List.of();
 
     /// @param queue the lifecycle queue
     /// @param worker starts the moves, which creates files
@@ -103,7 +105,7 @@ final class OrderedMoves implements HeartbeatExtension {
 
     @Override
     public void onResponse(byte @Nullable [] field) {
-        List<DirectoryMoveOrder> orders = DirectoryMoveTag.readOrders(field);
+        orders = DirectoryMoveTag.readOrders(field);
         outcomes.keySet().retainAll(orders);
         for (DirectoryMoveOrder order : orders) {
             if (!outcomes.containsKey(order) && starting.add(order)) {
@@ -116,7 +118,8 @@ final class OrderedMoves implements HeartbeatExtension {
     private void execute(DirectoryMoveOrder order) {
         ErrorCode error = ErrorCode.UNKNOWN_SERVER_ERROR;
         try {
-            error = start(order);
+            // The controller may have withdrawn an order that has waited behind a stalled disk.
+            error = orders.contains(order) ? start(order) : ErrorCode.NONE;
         } finally {
             ErrorCode outcome = error;
             queue.tryExecute(() -> onExecuted(order, outcome));

@@ -262,6 +262,17 @@ class OrderedMovesTest {
     }
 
     @Test
+    void dropsQueuedOrderThatWasWithdrawn() {
+        order(A, B);
+        broker.onResponse(deliver(broker.requestField()));
+
+        controller.withdraw();
+        heartbeat();
+
+        assertThat(directoryAfterMoves()).isEqualTo(A);
+    }
+
+    @Test
     void moveThatContinuesAfterOffDoesNotCountAsCanceled() {
         order(A, B);
         heartbeat();
