@@ -223,7 +223,7 @@ public enum Exemption {
 
     DELETED_RECORD_WITHOUT_EPOCH(
             "CommittedEpochsAgree",
-            "a deleted record that has no leader epoch, on a replica whose log starts before it",
+            "A deleted record without a leader epoch, after a replica has lost its log start offset",
             "As in Kafka, a lost checkpoint lowers the log start offset, but does not restore the epochs"),
     EPOCH_FILE_DELETED(
             "CommittedEpochsAgree",
@@ -319,8 +319,8 @@ public enum Exemption {
             "The only figure may be that of its unfinished copy. The balancer corrects the move with the next report"),
     FIGURES_OF_STALLED_DISK(
             "MovesFitDisks, OffMeansOff, OperatorWins",
-            "A move that suits the figures from before a recent stall of a log directory",
-            "A stalled directory keeps its last figures"),
+            "A move that suits the figures or settings from before a recent stall of a log directory",
+            "A stalled directory keeps its last figures, and delays a move that has begun"),
     MOVE_ABANDONED(
             "MovesKeepRacks",
             "A reassignment returns to its original replicas",

@@ -19,6 +19,7 @@ final class DeletedPrefix {
     private long acknowledged;
     private long highestLogStart;
     private boolean mayExpire;
+    private boolean mayBeRevived;
 
     void onRequested(long offset) {
         requested = Math.max(requested, offset);
@@ -41,6 +42,7 @@ final class DeletedPrefix {
 
     void onCheckpointLost(int brokerId) {
         holders.remove(brokerId);
+        mayBeRevived = true;
     }
 
     void retainHolders(List<Integer> replicas) {
@@ -70,5 +72,10 @@ final class DeletedPrefix {
 
     long requested() {
         return requested;
+    }
+
+    /// Whether a lost checkpoint may have brought back a deleted record.
+    boolean mayBeRevived(long offset) {
+        return mayBeRevived && offset < requested;
     }
 }

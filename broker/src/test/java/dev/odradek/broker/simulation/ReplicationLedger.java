@@ -271,7 +271,7 @@ final class ReplicationLedger {
                     && !Exemption.DELETED_RECORD_WITHOUT_EPOCH.appliesIf(
                             epoch == -1
                                     && expected != NOT_COMMITTED
-                                    && highWatermark <= known.deleted.requested())
+                                    && known.deleted.mayBeRevived(highWatermark - 1))
                     && !Exemption.PERMITTED_LOSS.appliesIf(known.isLost(highWatermark - 1, 0))) {
                 check(
                         false,
