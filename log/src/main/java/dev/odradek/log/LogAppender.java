@@ -74,11 +74,12 @@ final class LogAppender {
             }
         }
         tornTail.checkAppendable();
-        if (append.hasGaps()) {
-            flush.beforeSparseAppend();
-        }
+
         state.changeEpochs(append::assignTo);
         Segment segment = segmentFor(append);
+        if (append.hasGaps()) {
+            flush.beforeSparseAppend(segment.baseOffset());
+        }
         write(segment, append, update == null ? 0 : update.abortedCount());
         try {
             if (update != null) {

@@ -5,6 +5,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.task.LoopGuard;
 import dev.odradek.log.checkpoint.PartitionMetadata;
+import dev.odradek.log.recover.CutSurvey;
 import dev.odradek.log.recover.RecoveredLog;
 import dev.odradek.log.segment.Segment;
 import java.io.IOException;
@@ -418,8 +419,8 @@ final class LogFlush {
     }
 
     /// See [RollMarker#beforeSparseAppend].
-    void beforeSparseAppend() throws IOException {
-        rollMarker.beforeSparseAppend();
+    void beforeSparseAppend(long baseOffset) throws IOException {
+        rollMarker.beforeSparseAppend(baseOffset);
     }
 
     /// Makes durable what recovery needs to know of the active segment, before the next one is
@@ -457,7 +458,8 @@ final class LogFlush {
     private void secureCompactedSegment(long nextBaseOffset) throws IOException {
         boolean isGapAccepted =
                 state.config.compaction().enabled()
-                        || nextBaseOffset - state.end.segment().baseOffset() > Integer.MAX_VALUE;
+                        || CutSurvey.isOversizedGap(
+                                state.end.segment().baseOffset(), nextBaseOffset);
         if (isGapAccepted && recoveryPoint < state.end.offset()) {
             try {
                 LoopGuard.allowingForce(state.end.segment()::forceRecords);

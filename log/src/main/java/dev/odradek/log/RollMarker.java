@@ -13,22 +13,25 @@ final class RollMarker {
     private final Disk disk;
     // Changed under the log's lock.
     private long markedOffset = UNREAD;
-    private boolean isMarkedSparse;
+    private long sparseOffset = UNREAD;
 
     RollMarker(LogState state) {
         this.state = state;
         this.disk = state.environment.disk();
     }
 
-    /// Takes a sync at the first such append after the log was opened. The caller holds the log's
-    /// lock.
-    void beforeSparseAppend() throws IOException {
+    /// Takes a sync at a segment's first append with gaps. The caller holds the log's lock.
+    void beforeSparseAppend(long baseOffset) throws IOException {
         state.lock.checkHeld();
-        if (!isMarkedSparse && !state.config.compaction().enabled()) {
-            state.marks().set(Mark.SPARSE);
-            LoopGuard.allowingForce(() -> disk.syncDirectory(state.directory));
-            isMarkedSparse = true;
+        if (baseOffset <= sparseOffset || state.config.compaction().enabled()) {
+            return;
         }
+        long marked = state.marks().offset(Mark.SPARSE);
+        if (marked < baseOffset && !state.marks().move(Mark.SPARSE, marked, baseOffset)) {
+            state.marks().set(Mark.SPARSE, baseOffset);
+        }
+        LoopGuard.allowingForce(() -> disk.syncDirectory(state.directory));
+        sparseOffset = baseOffset;
     }
 
     /// Makes the mark cover the active segment, before the next one is created. That takes a sync

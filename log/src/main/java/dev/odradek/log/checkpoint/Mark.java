@@ -19,10 +19,10 @@ public enum Mark {
     /// roll syncs it if necessary.
     ROLLED(".odradek-rolled-", Durability.UNSYNCED),
 
-    /// The log is not compacted, but was written with gaps within its segments, as a mirror is.
-    /// Those are then no sign that Kafka has compacted it since [#ROLLED] was set. The append syncs
-    /// it.
-    SPARSE(".odradek-sparse", Durability.UNSYNCED),
+    /// The log is not compacted, but the segments up to the one at the offset were written with
+    /// gaps, as a mirror's are. Only later gaps are a sign that Kafka has compacted the log since
+    /// [#ROLLED] was set. The append syncs it.
+    SPARSE(".odradek-sparse-", Durability.UNSYNCED),
 
     /// The log start offset, while a full disk prevents its checkpoint.
     LOG_START(".odradek-start-", Durability.REQUIRED),

@@ -12,10 +12,10 @@ import java.util.List;
 ///
 /// @param recoveryPoint the checkpointed offset below which everything was flushed
 /// @param rolledFrom the offset of the [Mark#ROLLED]
-/// @param isSparse whether the [Mark#SPARSE] is set
+/// @param sparseUpTo the offset of the [Mark#SPARSE]
 /// @param startOffset the recorded log start offset
 public record CrashWindow(
-        Trust trust, long recoveryPoint, long rolledFrom, boolean isSparse, long startOffset) {
+        Trust trust, long recoveryPoint, long rolledFrom, long sparseUpTo, long startOffset) {
     /// @param fileNames the files of the partition directory
     public static CrashWindow of(
             Trust trust, long recoveryPoint, List<String> fileNames, long startOffset) {
@@ -23,7 +23,7 @@ public record CrashWindow(
                 trust,
                 recoveryPoint,
                 Mark.ROLLED.offsetIn(fileNames),
-                fileNames.contains(Mark.SPARSE.fileName()),
+                Mark.SPARSE.offsetIn(fileNames),
                 startOffset);
     }
 
@@ -61,6 +61,6 @@ public record CrashWindow(
     }
 
     CrashWindow with(Trust lower) {
-        return new CrashWindow(lower, recoveryPoint, rolledFrom, isSparse, startOffset);
+        return new CrashWindow(lower, recoveryPoint, rolledFrom, sparseUpTo, startOffset);
     }
 }

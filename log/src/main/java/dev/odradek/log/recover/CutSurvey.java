@@ -69,7 +69,7 @@ public final class CutSurvey {
         return new SegmentVisitor() {
             @Override
             public void onBatch(BatchFileScan scan) throws IOException {
-                observe(scan, readsEpochs);
+                observe(scan, baseOffset, readsEpochs);
             }
 
             @Override
@@ -79,13 +79,14 @@ public final class CutSurvey {
         };
     }
 
-    private void observe(BatchFileScan scan, boolean readsEpochs) throws IOException {
+    private void observe(BatchFileScan scan, long baseOffset, boolean readsEpochs)
+            throws IOException {
         RecordBatchView batch = scan.batch();
         boolean mayHaveGap =
                 batch.magic() != BatchLayout.MAGIC
                         || batch.baseOffset() != endOffset
                         || batch.recordCount() != batch.lastOffsetDelta() + 1;
-        mayBeCompacted |= mayHaveGap && !window.isSparse();
+        mayBeCompacted |= mayHaveGap && baseOffset > window.sparseUpTo();
         endOffset = batch.nextOffset();
         if (readsEpochs) {
             epochs.onBatch(scan);
@@ -109,6 +110,11 @@ public final class CutSurvey {
             pass.onGap();
         }
         return pass.cut;
+    }
+
+    /// Whether a gap does not fit into one segment, so that a follower leaves it between two.
+    public static boolean isOversizedGap(long baseOffset, long nextBaseOffset) {
+        return nextBaseOffset - baseOffset > Integer.MAX_VALUE;
     }
 
     /// Where the page cache is trusted, a scan reads little more than the headers.
@@ -157,7 +163,7 @@ public final class CutSurvey {
         @Override
         public void onBatch(BatchFileScan scan) throws IOException {
             // After a clean shutdown, the checkpoint of the epochs outweighs a header.
-            observe(scan, window.trust() != Trust.CLEAN_STOP);
+            observe(scan, extent.baseOffset(), window.trust() != Trust.CLEAN_STOP);
             kept.onBatch(scan);
         }
 
@@ -183,8 +189,7 @@ public final class CutSurvey {
         /// A power failure can lose whole batches at the end of one file yet keep a later file,
         /// whose records then do not continue the log.
         void onGap() throws IOException {
-            // A follower leaves a gap between segments if it does not fit into one.
-            boolean isOversized = nextBaseOffset - extent.baseOffset() > Integer.MAX_VALUE;
+            boolean isOversized = isOversizedGap(extent.baseOffset(), nextBaseOffset);
             Decision decision =
                     RecoveryRules.decide(
                             new Gap(

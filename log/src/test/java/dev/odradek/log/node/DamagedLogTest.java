@@ -378,6 +378,19 @@ final class DamagedLogTest {
         assertThat(node.start().logEndOffset()).isEqualTo(endOffset);
     }
 
+    /// Kafka has compacted a former mirror, and has left its marks.
+    @ParameterizedTest
+    @CsvSource({"0,40", "10,14"})
+    void gapsAfterTheSparseSegmentsShowCompaction(long sparseUpTo, long endOffset)
+            throws IOException {
+        losePowerAndRecoveryPoint(10);
+        new Marks(node.disk, node.partitionPath()).set(Mark.SPARSE, sparseUpTo);
+        byte[] bytes = Files.readAllBytes(file(10, Kind.LOG));
+        Files.write(file(10, Kind.LOG), Arrays.copyOfRange(bytes, BATCH_BYTES, 4 * BATCH_BYTES));
+
+        assertThat(node.start().logEndOffset()).isEqualTo(endOffset);
+    }
+
     /// The first recovery puts the wrong offset into the index.
     @ParameterizedTest
     @ValueSource(longs = {27, 1 << 24})

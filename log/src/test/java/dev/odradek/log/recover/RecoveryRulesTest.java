@@ -2,6 +2,7 @@ package dev.odradek.log.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.recover.RecoveryRules.Decision;
 import dev.odradek.log.recover.RecoveryRules.Flushed;
 import dev.odradek.log.recover.RecoveryRules.Following;
@@ -89,7 +90,7 @@ class RecoveryRulesTest {
             long startOffset,
             boolean isScanned,
             boolean mayBeTorn) {
-        var window = new CrashWindow(trust, recoveryPoint, rolledFrom, false, startOffset);
+        var window = new CrashWindow(trust, recoveryPoint, rolledFrom, Mark.NONE, startOffset);
 
         assertThat(window.isScanned(10)).isEqualTo(isScanned);
         assertThat(window.contains(10)).isEqualTo(mayBeTorn);
