@@ -123,7 +123,8 @@ final class MirrorCommands {
                                     stopper.clock(),
                                     topics,
                                     STOP_TIMEOUT_MS,
-                                    this::onStopStatus);
+                                    this::onStopStatus,
+                                    open -> onStopStatus("aborts " + open));
                     var _ =
                             (isPlanned ? stop.planned(source, ALL) : stop.now())
                                     .whenComplete((result, failure) ->

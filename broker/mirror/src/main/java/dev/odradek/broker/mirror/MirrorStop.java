@@ -14,7 +14,7 @@ import dev.odradek.broker.mirror.topics.TopicFollower;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.CopyWrite;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,47 +30,46 @@ import org.jspecify.annotations.Nullable;
 public final class MirrorStop {
 
     /// @param topics the topics that were mirrors, and are now writable
-    public record Result(
-            List<String> topics, List<OpenTransaction> aborted, List<String> warnings) {}
+    public record Result(List<String> topics, List<String> warnings) {}
+
+    private static final String STILL_READ_ONLY =
+            "Some mirrors are still read-only, so repeat the stop";
 
     private final RemoteCluster target;
     private final Clock clock;
     private final Pattern pattern;
     private final Retry retry;
+    private final Consumer<OpenTransaction> onAbort;
     private final Map<String, TopicMirror> chosen = new TreeMap<>();
-    private final Set<OpenTransaction> aborted = new LinkedHashSet<>();
+    private final Set<OpenTransaction> aborted = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
-
-    /// Whether [#chosen] has just been read, which saves the first attempt from reading it again.
-    private boolean isFresh;
 
     /// @param timeoutMs how long each step is retried
     /// @param onWaiting receives the reasons for waiting
+    /// @param onAbort called once before each abort, because the next stop cannot list what an
+    ///   interrupted one has aborted
     public MirrorStop(
             RemoteCluster target,
             Clock clock,
             Pattern topics,
             long timeoutMs,
-            Consumer<String> onWaiting) {
+            Consumer<String> onWaiting,
+            Consumer<OpenTransaction> onAbort) {
         this.target = target;
         this.clock = clock;
         this.pattern = topics;
         this.retry = new Retry(target.loop(), clock, timeoutMs, onWaiting);
+        this.onAbort = onAbort;
     }
 
     /// Stops the mirrors as they are, without the source.
     public CompletableFuture<Result> now() {
-        return now(_ -> {});
-    }
-
-    /// @param onAbort called once before each abort, because a stop that fails or is interrupted
-    ///   returns no list, and the next one cannot rebuild it
-    public CompletableFuture<Result> now(Consumer<OpenTransaction> onAbort) {
         return step(
                         "No mirror was stopped",
                         () -> MirroredTopics.read(target, pattern).thenAccept(this::choose))
-                .thenRun(() -> isFresh = true)
-                .thenCompose(_ -> makeWritable(onAbort))
+                // The states have just been read, so only a second attempt reads them again.
+                .thenCompose(_ -> attempt(chosen).exceptionallyCompose(_ -> makeWritable()))
+                .thenCompose(_ -> step(STILL_READ_ONLY, this::requireWritable))
                 .thenApply(_ -> result());
     }
 
@@ -87,7 +86,8 @@ public final class MirrorStop {
                         step(
                                 "The mirrors are still read-only, and may no longer be copied",
                                 () -> remaining().thenCompose(copy::close)))
-                .thenCompose(_ -> makeWritable(_ -> {}))
+                .thenCompose(_ -> makeWritable())
+                .thenCompose(_ -> step(STILL_READ_ONLY, this::requireWritable))
                 .thenCompose(_ ->
                         step(
                                 "The topics are writable, but may be incomplete",
@@ -105,10 +105,6 @@ public final class MirrorStop {
     /// Returns the latest states of the chosen mirrors that are not stopped yet. A mirror that was
     /// replaced keeps its old state, which the controller rejects.
     private CompletableFuture<Map<String, TopicMirror>> remaining() {
-        if (isFresh) {
-            isFresh = false;
-            return CompletableFuture.completedFuture(chosen);
-        }
         return target.refresh()
                 .thenCompose(_ -> TopicConfigs.read(target, chosen.keySet()))
                 .thenApply(read -> {
@@ -124,21 +120,18 @@ public final class MirrorStop {
                 });
     }
 
-    private CompletableFuture<?> makeWritable(Consumer<OpenTransaction> onAbort) {
-        String state = "Some mirrors are still read-only, so repeat the stop";
-        Consumer<OpenTransaction> once =
-                open -> {
-                    if (aborted.add(open)) {
-                        onAbort.accept(open);
-                    }
-                };
-        return step(
-                        state,
-                        () ->
-                                remaining()
-                                        .thenCompose(mirrors ->
-                                                new StopAttempt(target, mirrors).finish(once)))
-                .thenCompose(_ -> step(state, this::requireWritable));
+    private CompletableFuture<Boolean> makeWritable() {
+        return step(STILL_READ_ONLY, () -> remaining().thenCompose(this::attempt));
+    }
+
+    private CompletableFuture<Boolean> attempt(Map<String, TopicMirror> mirrors) {
+        return new StopAttempt(target, mirrors).finish(this::reportOnce).thenApply(_ -> true);
+    }
+
+    private void reportOnce(OpenTransaction open) {
+        if (aborted.add(open)) {
+            onAbort.accept(open);
+        }
     }
 
     /// Producers do not retry a write that a leader rejects because it has not seen the stop yet.
@@ -151,7 +144,7 @@ public final class MirrorStop {
     }
 
     /// @param state the state in which a failure of this step leaves the topics
-    private CompletableFuture<?> step(String state, Supplier<CompletableFuture<?>> attempt) {
+    private CompletableFuture<Boolean> step(String state, Supplier<CompletableFuture<?>> attempt) {
         return retry.run(() -> attempt.get().thenApply(_ -> true))
                 .exceptionally(failure -> {
                     throw new MirrorException(state + ". " + MirrorException.reason(failure));
@@ -159,7 +152,6 @@ public final class MirrorStop {
     }
 
     private Result result() {
-        return new Result(
-                List.copyOf(chosen.keySet()), List.copyOf(aborted), List.copyOf(warnings));
+        return new Result(List.copyOf(chosen.keySet()), List.copyOf(warnings));
     }
 }

@@ -10,7 +10,6 @@ import dev.odradek.wire.message.DescribeProducersRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.WriteTxnMarkersRequest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -50,6 +49,20 @@ class MirrorStopTest extends TwoClusters {
         run();
         orders.openFrom = 3;
         assertFails("transaction", Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopListsWhatItAborted() {
+        run();
+        target.accepts =
+                _ -> {
+                    if (aborted.isEmpty() && state("orders").stage() == Stage.CLOSING) {
+                        target.topic("orders").openFrom = 3;
+                    }
+                    return true;
+                };
+        stopAsPlanned();
+        assertThat(aborted).extracting(OpenTransaction::firstOffset).containsExactly(3L);
     }
 
     @Test
@@ -149,13 +162,11 @@ class MirrorStopTest extends TwoClusters {
         run();
         source.accepts = _ -> false;
         target.topic("orders").openFrom = 3;
-        var reported = new ArrayList<OpenTransaction>();
+
         target.accepts = request -> !(request instanceof WriteTxnMarkersRequest);
         loop.schedule(2_000, () -> target.accepts = _ -> true);
-        assertThat(await(stop().now(reported::add)).aborted())
-                .isEqualTo(reported)
-                .extracting(OpenTransaction::firstOffset)
-                .containsExactly(3L);
+        stopNow();
+        assertThat(aborted).extracting(OpenTransaction::firstOffset).containsExactly(3L);
         assertThat(target.topic("orders").openFrom).isEqualTo(-1);
     }
 

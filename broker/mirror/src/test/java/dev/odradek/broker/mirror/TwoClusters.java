@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.mirror.cluster.ModelCluster;
 import dev.odradek.broker.mirror.cluster.VirtualLoop;
 import dev.odradek.broker.mirror.groups.Committed;
+import dev.odradek.broker.mirror.topics.OpenTransaction;
 import dev.odradek.metadata.TopicMirror;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -20,6 +23,7 @@ class TwoClusters {
     final ModelCluster source = new ModelCluster(loop, true);
     final ModelCluster target = new ModelCluster(loop, false);
     final ModelCluster.Topic orders = source.create("orders", 10);
+    final List<OpenTransaction> aborted = new ArrayList<>();
     private final RandomGenerator random = new SplittableRandom(1);
 
     Mirror run() {
@@ -61,7 +65,7 @@ class TwoClusters {
     }
 
     MirrorStop stop() {
-        return new MirrorStop(target.connect(), loop, ALL, 8_000, _ -> {});
+        return new MirrorStop(target.connect(), loop, ALL, 8_000, _ -> {}, aborted::add);
     }
 
     <T> T await(CompletableFuture<T> result) {

@@ -20,11 +20,12 @@ record StopCommand(@Nullable BlockingCluster source, BlockingCluster target, Out
                         clock,
                         options.topics(),
                         options.timeoutMs(),
-                        reason -> output.print("waiting", "Waiting: " + reason));
+                        reason -> output.print("waiting", "Waiting: " + reason),
+                        this::printAborted);
         MirrorStop.Result result =
                 target.call(_ ->
                         source == null
-                                ? stop.now(this::printAborted)
+                                ? stop.now()
                                 : stop.planned(source.remote(), options.groups()));
         result.warnings().forEach(output::warning);
         for (String topic : result.topics()) {
