@@ -40,6 +40,10 @@ final class FollowerConnection {
     }
 
     static FollowerConnection of(ConnectionState connection, PartnerDeadlines deadlines) {
+        // Only the first fetch allocates the lambda.
+        if (connection.attachment(FollowerConnection.class) instanceof FollowerConnection known) {
+            return known;
+        }
         return connection.attach(
                 FollowerConnection.class,
                 () -> new FollowerConnection(deadlines, connection.loop()));
