@@ -65,7 +65,7 @@ public final class PlantedMirrorBugs {
                                     "The copy continues at the log start that has overtaken it")
                             .plantedBy(
                                     dropCall(
-                                            "broker.mirror.copy.Verification",
+                                            "broker.mirror.copy.HistoryCheck",
                                             "onTail",
                                             "isOvertaken"))
                             .foundBy(MirroredPartition.NO_SILENT_GAP, 11, LONG),
@@ -86,7 +86,7 @@ public final class PlantedMirrorBugs {
                                             "append",
                                             "checkWritable"),
                                     dropCall(
-                                            "broker.mirror.copy.Verification",
+                                            "broker.mirror.copy.HistoryCheck",
                                             "compare",
                                             "contradicts"))
                             .foundBy(MirroredPartition.ONE_WRITER, 1, LONG),

@@ -98,6 +98,28 @@ public record ClientSecurity(BrokerConfig config, String mechanism) {
         return of(plaintextNode(), LISTENER, client);
     }
 
+    /// Whether a client has TLS or SASL settings, but no protocol that would use them.
+    public static boolean lacksProtocol(Map<String, String> client) {
+        return !client.containsKey(PROTOCOL) && (has(client, SSL) || has(client, SASL));
+    }
+
+    /// Reports missing keys in a client's terms. Later errors would name a listener's settings.
+    ///
+    /// @throws InvalidSettingException if SASL lacks a setting
+    public static void requireComplete(Map<String, String> client) {
+        if (!client.getOrDefault(PROTOCOL, "").matches("(?i)SASL.*")) {
+            return;
+        }
+        String jaas = client.get("sasl.jaas.config");
+        if (jaas == null && System.getProperty("java.security.auth.login.config") == null) {
+            throw new InvalidSettingException("sasl.jaas.config is not set, but SASL needs it");
+        }
+        if (jaas != null && jaas.contains("org.apache.kafka.") && !client.containsKey(MECHANISM)) {
+            throw new InvalidSettingException(
+                    "sasl.mechanism is not set, and its default, GSSAPI, does not match sasl.jaas.config");
+        }
+    }
+
     /// Returns the default settings, for a process that is not a node.
     public static BrokerConfig plaintextNode() {
         return BrokerConfig.ofTool(defineListener(SecurityProtocol.PLAINTEXT));

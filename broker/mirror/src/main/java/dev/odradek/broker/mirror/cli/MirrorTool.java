@@ -6,6 +6,7 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.ClientSecurity;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.file.ServerProperties;
 import dev.odradek.broker.config.setting.HostPort;
@@ -20,7 +21,6 @@ import dev.odradek.broker.plugin.Plugins;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import net.sourceforge.argparse4j.inf.ArgumentParser;
@@ -125,7 +125,12 @@ public final class MirrorTool {
             if (servers.isEmpty()) {
                 throw new InvalidSettingException("bootstrap.servers is not set");
             }
-            checkSecurity(file, settings);
+            ClientSecurity.requireComplete(settings);
+            if (ClientSecurity.lacksProtocol(settings)) {
+                output.warning(
+                        file
+                                + " does not set security.protocol, so its TLS and SASL settings are ignored");
+            }
             var bootstrap = Stream.of(servers.split(",")).map(MirrorTool::address).toList();
             PeerChannels channels = network.channels(settings);
             return new BlockingCluster(
@@ -135,29 +140,6 @@ public final class MirrorTool {
                     file);
         } catch (InvalidSettingException e) {
             throw new MirrorException("Cannot use " + file + ". " + e.line());
-        }
-    }
-
-    /// Reports missing keys in a client's terms. Later errors would name a listener's settings.
-    private void checkSecurity(Path file, Map<String, String> settings) {
-        if (!settings.containsKey("security.protocol")
-                && settings.keySet().stream().anyMatch(name -> name.matches("(ssl|sasl)\\..*"))) {
-            output.warning(
-                    file
-                            + " does not set security.protocol, so its TLS and SASL settings are ignored");
-        }
-        if (!settings.getOrDefault("security.protocol", "").matches("(?i)SASL.*")) {
-            return;
-        }
-        String jaas = settings.get("sasl.jaas.config");
-        if (jaas == null && System.getProperty("java.security.auth.login.config") == null) {
-            throw new InvalidSettingException("sasl.jaas.config is not set, but SASL needs it");
-        }
-        if (jaas != null
-                && jaas.contains("org.apache.kafka.")
-                && !settings.containsKey("sasl.mechanism")) {
-            throw new InvalidSettingException(
-                    "sasl.mechanism is not set, and its default, GSSAPI, does not match sasl.jaas.config");
         }
     }
 

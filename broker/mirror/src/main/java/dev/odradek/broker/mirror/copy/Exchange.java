@@ -134,7 +134,7 @@ final class Exchange {
                                 new OffsetForLeaderPartition()
                                         .partition(copy.id().partition())
                                         .currentLeaderEpoch(copy.route(call).epoch())
-                                        .leaderEpoch(copy.verification().copiedEpoch()),
+                                        .leaderEpoch(copy.history().copiedEpoch()),
                         (first, all) ->
                                 new OffsetForLeaderTopic()
                                         .topic(first.id().topic())
@@ -151,7 +151,7 @@ final class Exchange {
                 boolean isDenied =
                         result.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
                 if (asked != null && (isDenied || succeeded(asked, result.errorCode()))) {
-                    asked.copy.verification().onEpochEnd(isDenied ? -1 : result.endOffset());
+                    asked.copy.history().onEpochEnd(isDenied ? -1 : result.endOffset());
                 }
             }
         }

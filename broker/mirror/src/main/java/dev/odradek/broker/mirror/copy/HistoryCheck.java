@@ -7,7 +7,7 @@ import dev.odradek.wire.record.RecordBatchView;
 
 /// Verifies that the source continues the history of one partition's copy, and halts the copy if it
 /// does not. Its steps are the calls before [Call#FETCH].
-final class Verification {
+final class HistoryCheck {
     /// A deposed leader also looks too short, until the metadata names its successor.
     static final long SHORT_SOURCE_GRACE_MS = 30_000;
 
@@ -28,7 +28,7 @@ final class Verification {
     private int copiedEpoch = -1;
     private long copiedEpochEnd;
 
-    Verification(PartitionCopy copy, Clock clock) {
+    HistoryCheck(PartitionCopy copy, Clock clock) {
         this.copy = copy;
         this.clock = clock;
     }

@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Copies one partition. After its [Verification], it fetches and writes at the same time.
+/// Copies one partition. After its [HistoryCheck], it fetches and writes at the same time.
 ///
 /// There is one way to recover. After any error, leader change or write by another copier, it
 /// discards what it has fetched and verifies the copy again.
@@ -37,7 +37,7 @@ final class PartitionCopy {
     private final Set<Call> inFlight = EnumSet.noneOf(Call.class);
     private final ExponentialBackoff backoff = new ExponentialBackoff(100, 3_000);
     private final CatchUpTime caughtUp = new CatchUpTime();
-    private final Verification verification;
+    private final HistoryCheck history;
     private CopiedTopic topic;
     private int attempt;
     private long retryAtMs = Long.MIN_VALUE;
@@ -83,7 +83,7 @@ final class PartitionCopy {
         this.topic = topic;
         this.clock = clock;
         this.beganMs = topic.mirror().createdMs();
-        this.verification = new Verification(this, clock);
+        this.history = new HistoryCheck(this, clock);
     }
 
     /// Returns false if `next` is another mirror with the same name.
@@ -104,7 +104,7 @@ final class PartitionCopy {
         Route to = Route.find(targetView, id, targetId);
         if (!Objects.equals(from, source)) {
             source = from;
-            verification.resetGrace();
+            history.resetGrace();
             restart();
         }
         if (!Objects.equals(to, target)) {
@@ -125,8 +125,8 @@ final class PartitionCopy {
                 || inFlight.contains(call)) {
             return false;
         }
-        if (verification.step() != Call.FETCH) {
-            return call == verification.step();
+        if (history.step() != Call.FETCH) {
+            return call == history.step();
         }
         boolean isBehind = fetchOffset < sourceEnd;
         boolean mayRead = unwritten.size() < 2 && !isLastSuspect && !awaitsTurn();
@@ -181,15 +181,15 @@ final class PartitionCopy {
         if (offset != sourceStart) {
             // A turn that began at an expired offset does not count.
             turns = 0;
-            verification.resetGrace();
+            history.resetGrace();
         }
         sourceStart = offset;
-        verification.continueAt(Call.PROBE);
+        history.continueAt(Call.PROBE);
     }
 
     void onProbed(CopyWrite committed) {
         probeAtMs = clock.monotonicMs() + PROBE_INTERVAL_MS;
-        if (verification.step() != Call.PROBE) {
+        if (history.step() != Call.PROBE) {
             if (!committed.equals(position)) {
                 restart();
             }
@@ -199,7 +199,7 @@ final class PartitionCopy {
         caughtUp.onCopied(end());
         fetchOffset = Math.max(end(), sourceStart);
         targetStart = Math.min(targetStart, end());
-        verification.continueAt(Call.READ_TAIL);
+        history.continueAt(Call.READ_TAIL);
     }
 
     void onTargetStart(long offset) {
@@ -214,20 +214,20 @@ final class PartitionCopy {
             servedNanos = clock.nanoTime();
         }
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-            verification.onOutOfRange(call);
+            history.onOutOfRange(call);
             return;
         }
         try {
             switch (call) {
-                case READ_TAIL -> verification.readTail(fetched);
+                case READ_TAIL -> history.readTail(fetched);
                 case COMPARE -> {
-                    verification.compare(fetched);
-                    if (verification.step() == Call.FETCH) {
+                    history.compare(fetched);
+                    if (history.step() == Call.FETCH) {
                         sourceEnd = fetched.highWatermark();
                     }
                 }
                 case CHECK_END -> {
-                    verification.resetGrace();
+                    history.resetGrace();
                     retry(notCommitted());
                 }
                 default -> accept(fetched);
@@ -247,7 +247,7 @@ final class PartitionCopy {
     }
 
     private void accept(Fetched fetched) {
-        verification.onInRange(fetched);
+        history.onInRange(fetched);
         if (fetched.highWatermark() < fetchOffset) {
             // A new leader learns the high watermark only when its followers have fetched.
             obstacle = notCommitted();
@@ -284,7 +284,7 @@ final class PartitionCopy {
             unwritten.add(batches);
             fetchOffset = batches.end();
             gapEnd = -1;
-            isLastSuspect = verification.mayBeRecreated();
+            isLastSuspect = history.mayBeRecreated();
             verifyBeforeSuspect();
         }
         isVerified = true;
@@ -301,7 +301,7 @@ final class PartitionCopy {
     private void verifyBeforeSuspect() {
         if (isLastSuspect && unwritten.size() == 1) {
             isLastSuspect = false;
-            verification.continueAt(Call.READ_TAIL);
+            history.continueAt(Call.READ_TAIL);
         }
     }
 
@@ -334,7 +334,7 @@ final class PartitionCopy {
             return false;
         }
         emptyFetches = 0;
-        Call step = verification.step();
+        Call step = history.step();
         if (step == Call.READ_TAIL) {
             // A crash can leave an empty segment after a copied gap, whatever the cleanup policy.
             return true;
@@ -366,7 +366,7 @@ final class PartitionCopy {
         RewrittenBatches written = unwritten.remove();
         position = new CopyWrite(position.leaderEpoch(), written.end());
         probeAtMs = clock.monotonicMs() + PROBE_INTERVAL_MS;
-        verification.onCopied(written.sourceEpoch());
+        history.onCopied(written.sourceEpoch());
         verifyBeforeSuspect();
         onProgress();
     }
@@ -423,14 +423,14 @@ final class PartitionCopy {
         emptyFetches = 0;
         isAdmitted = false;
         isLastSuspect = false;
-        verification.continueAt(Call.READ_START);
+        history.continueAt(Call.READ_START);
     }
 
     /// The offset that a request names.
     long offset(Call call) {
         return switch (call) {
             case READ_TAIL -> end() - 1;
-            case COMPARE -> verification.comparedOffset();
+            case COMPARE -> history.comparedOffset();
             case TRIM -> sourceStart;
             default -> gapEnd >= 0 ? gapEnd - 1 : fetchOffset;
         };
@@ -501,8 +501,8 @@ final class PartitionCopy {
         return unwritten.element().bytes();
     }
 
-    Verification verification() {
-        return verification;
+    HistoryCheck history() {
+        return history;
     }
 
     /// When the partition last had its turn in a fetch.
