@@ -168,7 +168,8 @@ final class MirroredPartition {
             entries.add(entry);
             if (entry.value() == Entry.TOMBSTONE) {
                 liveKeys.remove(entry.key());
-            } else {
+            } else if (!batch.isTransactional()) {
+                // The source never compacts the others, so they outlive a tombstone there too.
                 liveKeys.add(entry.key());
             }
         }
