@@ -78,6 +78,10 @@ final class PartitionCopy {
     /// Earlier tombstones do not matter, because the copy had nothing for them to delete.
     private long beganMs;
 
+    /// When the first of [#unwritten] was fetched for an empty copy, or -1. It becomes [#beganMs]
+    /// only with that write, because another copier may begin the copy with older records.
+    private long beginningMs = -1;
+
     PartitionCopy(TopicPartition id, CopiedTopic topic, Clock clock) {
         this.id = id;
         this.topic = topic;
@@ -273,7 +277,7 @@ final class PartitionCopy {
             batches = trailingGap(fetched);
         }
         if (!hasRecords() && unwritten.isEmpty()) {
-            beganMs = fetched.sentMs();
+            beginningMs = fetched.sentMs();
         } else if (batches != null && batches.hasGaps() && mayHaveMissedTombstones()) {
             halt(
                     "the source was compacted while the copy was more than delete.retention.ms (%s) behind, so tombstones may be missing"
@@ -354,8 +358,8 @@ final class PartitionCopy {
     }
 
     private boolean mayHaveMissedTombstones() {
-        return topic.isCompacted()
-                && clock.wallMs() - Math.max(beganMs, caughtUpMs()) > topic.tombstoneRetentionMs();
+        long sinceMs = Math.max(Math.max(beganMs, beginningMs), caughtUpMs());
+        return topic.isCompacted() && clock.wallMs() - sinceMs > topic.tombstoneRetentionMs();
     }
 
     @Nullable RewrittenBatches rewrite(ByteBuf records, long from) {
@@ -364,6 +368,7 @@ final class PartitionCopy {
 
     void onWritten() {
         RewrittenBatches written = unwritten.remove();
+        beganMs = Math.max(beganMs, beginningMs);
         position = new CopyWrite(position.leaderEpoch(), written.end());
         probeAtMs = clock.monotonicMs() + PROBE_INTERVAL_MS;
         history.onCopied(written.sourceEpoch());
@@ -418,6 +423,7 @@ final class PartitionCopy {
         attempt++;
         inFlight.clear();
         unwritten.clear();
+        beginningMs = -1;
         isVerified = false;
         gapEnd = -1;
         emptyFetches = 0;

@@ -43,6 +43,7 @@ final class FakeBrokers {
     int throttleMs;
     ErrorCode writeError = ErrorCode.NONE;
     boolean losesNextWrite;
+    Runnable beforeWrite = () -> {};
     int quotaWindowBytes = Integer.MAX_VALUE;
     int remoteReadMs;
     int fetchedPartitions;
@@ -161,6 +162,7 @@ final class FakeBrokers {
 
     private ErrorCode write(FakeLog log, PartitionProduceData asked) {
         if (asked.records() instanceof BufferedRecords(ByteBuf bytes) && bytes.isReadable()) {
+            beforeWrite.run();
             if (!new CopyWrite(log.epoch, log.end)
                     .equals(CopyWrite.find(asked.unknownTaggedFields()))) {
                 return CopyWrite.WRONG_POSITION;

@@ -10,6 +10,7 @@ import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.RecordBatchView;
+import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -184,6 +185,22 @@ class RecordCopierTest {
         start().close();
         tasks.runForMs(2 * tombstoneRetentionMs);
         original.append("tombstone").append("c").batches.remove(1);
+        start();
+        assertHalts("tombstones may be missing", "0=a");
+    }
+
+    @Test
+    void haltsIfAnotherCopierBeginsWithRecordsThatWereSinceDeleted() {
+        tombstoneRetentionMs = 20_000;
+        ByteBuf stale = original.append("a").read(0, MIB, true);
+        tasks.runForMs(2 * tombstoneRetentionMs);
+        original.append("tombstone").append("c").batches.subList(0, 2).clear();
+        target.beforeWrite =
+                () -> {
+                    if (copy.end == 0) {
+                        copy.add(stale);
+                    }
+                };
         start();
         assertHalts("tombstones may be missing", "0=a");
     }
