@@ -446,6 +446,6 @@ final class AlertsCluster implements AutoCloseable {
                 "max.message.bytes",
                 "0",
                 "odradek.mirror",
-                stage + ":source:AAAAAAAAAAAAAAAAAAAAAA:-1:7:100:0:");
+                stage + ":source:AAAAAAAAAAAAAAAAAAAAAA:-1:7:100:0:0:");
     }
 }
