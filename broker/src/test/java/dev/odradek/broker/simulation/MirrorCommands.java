@@ -125,8 +125,11 @@ final class MirrorCommands {
                                     STOP_TIMEOUT_MS,
                                     this::onStopStatus,
                                     open -> onStopStatus("aborts " + open));
+                    // As in the command, finding a live bootstrap server precedes the timeout.
                     var _ =
-                            (isPlanned ? stop.planned(source, ALL) : stop.now())
+                            target.refresh()
+                                    .thenCompose(
+                                            _ -> isPlanned ? stop.planned(source, ALL) : stop.now())
                                     .whenComplete((result, failure) ->
                                             cluster.operator.execute(() -> {
                                                 stopper.kill();
