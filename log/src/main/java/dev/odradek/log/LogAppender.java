@@ -74,7 +74,6 @@ final class LogAppender {
             }
         }
         tornTail.checkAppendable();
-
         state.changeEpochs(append::assignTo);
         Segment segment = segmentFor(append);
         if (append.hasGaps()) {

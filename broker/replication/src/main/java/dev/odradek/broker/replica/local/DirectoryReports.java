@@ -67,13 +67,13 @@ final class DirectoryReports {
     }
 
     /// The controller finds the replicas of a failed directory by their assignment. A replica whose
-    /// log could not be created has none, and that of an unfinished move may name its target. Both
-    /// would count as online forever.
+    /// log is in such a directory may have none, or one that is online: a move or a preference has
+    /// chosen another directory. It would count as online forever.
     void reportIfCountedAsOnline(TopicPartition id, LocalReplica replica) {
         PartitionRegistration registration = replica.partition();
         Uuid assigned = registration.directory(brokerId);
-        boolean namesTarget = logs.future(id) != null && logs.directoryIds().contains(assigned);
-        if ((namesTarget || DirectoryId.UNASSIGNED.equals(assigned))
+        boolean isElsewhere = logs.get(id) == null && logs.directoryIds().contains(assigned);
+        if ((isElsewhere || DirectoryId.UNASSIGNED.equals(assigned))
                 && !registration.isr().equals(List.of(brokerId))) {
             assignments.assign(replica.topicId(), id.partition(), DirectoryId.LOST, () -> {});
         }

@@ -169,6 +169,25 @@ class ReplicaApplierTest {
     }
 
     @Test
+    void reportsReplicaAsLostIfItsPreferredDirectoryFails(@TempDir Path other) throws IOException {
+        logs.close();
+        start(List.of(path, other));
+        logs.logs.moves().prefer(new TopicPartition("t", 0), other.toString());
+        Files.createFile(other.resolve("t-0"));
+
+        apply(
+                level(MetadataVersion.V3_7_IV2),
+                topic("t", FIRST),
+                follower(0, List.of(2)).directories(List.of(SECOND, DIRECTORY)));
+        tasks.runDue();
+
+        assertThat(hosted("t", 0)).isNull();
+        assertThat(assigned)
+                .extracting(request -> request.directories().getFirst().id())
+                .containsExactly(DirectoryId.LOST);
+    }
+
+    @Test
     void correctsDirectoryThatPreviousProcessAssignedAfterFirstImage() {
         apply(
                 level(MetadataVersion.V3_7_IV2),
