@@ -63,6 +63,24 @@ public final class Page {
         return new Page(Files.readAllLines(file));
     }
 
+    /// Checks the output of a command as if it had this comment, which a reader does not need.
+    ///
+    /// @param command a part of the command's last line that no other line contains
+    public Page expecting(String command, String comment) {
+        Pattern line = Pattern.compile("(?m)^.*" + Pattern.quote(command) + ".*$");
+        assertThat(blocks.stream().flatMap(block -> line.matcher(block.text()).results()))
+                .as("lines with " + command)
+                .hasSize(1);
+        assertThat(command + " # " + comment).matches(EXPECTATION);
+        String commented = "$0 # " + Matcher.quoteReplacement(comment);
+        blocks.replaceAll(block ->
+                new Block(
+                        block.heading(),
+                        block.language(),
+                        line.matcher(block.text()).replaceFirst(commented)));
+        return this;
+    }
+
     /// All blocks, in the order of the page.
     public List<Block> blocks() {
         return List.copyOf(blocks);
