@@ -37,7 +37,9 @@ class ConsolePageIT {
 
     @Test
     void servesReadOnlyUserOverHttps() throws IOException {
-        Page page = Page.read("operating/console.md");
+        Page page =
+                Page.read("operating/console.md")
+                        .expecting("--max-life-time-period", "prints \"HMAC\"");
         assertThat(page.headings()).containsExactly(TOKENS, VIEWER);
         try (var cluster = new SecurityCluster()) {
             String tokens = page.blocks(TOKENS, "properties").getFirst();
