@@ -17,7 +17,9 @@ class LogsPageIT {
 
     @Test
     void changesLevelAndUsesCustomConfiguration() throws IOException {
-        Page page = Page.read("operating/logs.md");
+        Page page =
+                Page.read("operating/logs.md")
+                        .expecting("--describe", "prints \"kafka.request.logger=DEBUG\"");
         assertThat(page.headings()).containsExactly(LEVEL, CUSTOM);
         try (var host = PackagedMachine.standalone("logs-page")) {
             host.restart();

@@ -23,7 +23,10 @@ class MonitoringPageIT {
 
     @Test
     void servesEveryMetricThatThePageNames() throws IOException {
-        Page page = Page.read("operating/monitoring.md");
+        Page page =
+                Page.read("operating/monitoring.md")
+                        .expecting("underreplicated", "prints \"partitions 0\"")
+                        .expecting("--group billing", "prints \"LAG\"");
         assertThat(page.headings()).containsExactly(SCRAPE, HEALTH, LAG, SLOW);
         try (var host = PackagedMachine.standalone("monitoring-page")) {
             host.configure(page.blocks("Enable the HTTP port", "properties").getFirst());
