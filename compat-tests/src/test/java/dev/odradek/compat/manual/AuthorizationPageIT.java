@@ -16,7 +16,11 @@ class AuthorizationPageIT {
 
     @Test
     void grantsAndRevokesAccess() throws IOException {
-        Page page = Page.read("operating/authorization.md");
+        Page page =
+                Page.read("operating/authorization.md")
+                        .expecting("--list --principal", "prints \"PREFIXED\"")
+                        .expecting("shop.carts", "prints \"Created topic\"")
+                        .expecting("is Denied", "prints \"shop.returns\"");
         assertThat(page.headings()).containsExactly(GRANT, REVOKE, DENIED);
         try (var cluster = new SecurityCluster()) {
             PackagedMachine host = cluster.secure("authorization-page");

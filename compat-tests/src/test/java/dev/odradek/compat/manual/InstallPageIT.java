@@ -24,7 +24,10 @@ class InstallPageIT {
 
     @Test
     void runsFromACloneAndFromTheArchive() throws IOException {
-        Page page = Page.read("operating/install.md");
+        Page page =
+                Page.read("operating/install.md")
+                        .expecting("kafka-topics.sh --version", "prints \"4.4\"")
+                        .expecting("--create --topic first", "prints \"Created topic first.\"");
         assertThat(page.headings())
                 .containsExactly(
                         CLONE,

@@ -16,7 +16,9 @@ class QuotasPageIT {
 
     @Test
     void throttlesProducerUntilQuotaIsRemoved() throws IOException {
-        Page page = Page.read("operating/quotas.md");
+        Page page =
+                Page.read("operating/quotas.md")
+                        .expecting("--describe", "prints \"producer_byte_rate=100000\"");
         assertThat(page.headings()).containsExactly(SET, CHECK, REMOVE);
         try (var cluster = new SecurityCluster()) {
             PackagedMachine host = cluster.secure("quotas-page");

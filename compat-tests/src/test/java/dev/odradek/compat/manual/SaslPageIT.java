@@ -16,7 +16,9 @@ class SaslPageIT {
 
     @Test
     void changesPasswordAndDeletesUser() throws IOException {
-        Page page = Page.read("operating/sasl.md");
+        Page page =
+                Page.read("operating/sasl.md")
+                        .expecting("Failed authentication with", "prints \"shop\"");
         assertThat(page.headings()).containsExactly(CHANGE, DELETE, FAILURES);
         try (var cluster = new SecurityCluster()) {
             PackagedMachine host = cluster.secure("sasl-page");

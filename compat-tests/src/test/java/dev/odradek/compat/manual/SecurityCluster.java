@@ -39,7 +39,9 @@ final class SecurityCluster implements AutoCloseable {
     /// @return the first machine, on which the client commands ran
     PackagedMachine secure(String name, String... additions) throws IOException {
         Requirement.program("openssl", "openssl");
-        Page page = Page.read("operating/security.md");
+        Page page =
+                Page.read("operating/security.md")
+                        .expecting("--create --topic orders", "prints \"Created topic orders\"");
         createMachines(Home.work().resolve(name));
         PackagedMachine first = host(1);
         first.follow(page.blocks(CERTIFICATES));

@@ -128,7 +128,9 @@ class ComposeIT {
 
     @Test
     void commandsOfTheManualWork() throws IOException {
-        Page page = Page.read("operating/compose.md");
+        Page page =
+                Page.read("operating/compose.md")
+                        .expecting("kafka:19092 --create", "prints \"Created topic first.\"");
         Set<String> headings = page.headings();
         assertThat(headings).containsExactly("Start one node", "Start three nodes and Prometheus");
         try (var project = new ComposeProject("cluster.yaml")) {
