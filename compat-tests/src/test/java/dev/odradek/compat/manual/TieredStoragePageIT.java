@@ -25,7 +25,9 @@ class TieredStoragePageIT {
 
     @Test
     void copiesSegmentAndDeletesItWhenDisabled() throws IOException {
-        Page page = Page.read("operating/tiered-storage.md");
+        Page page =
+                Page.read("operating/tiered-storage.md")
+                        .expecting("--time earliest-local", "prints \"events:0:\"");
         assertThat(page.headings()).containsExactly(TIER, WATCH, STOP);
         try (var host = PackagedMachine.standalone("tiered-storage-page")) {
             host.configure(page.blocks("Choose a store", "properties").getLast());
