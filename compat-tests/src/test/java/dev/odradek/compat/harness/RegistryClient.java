@@ -50,7 +50,8 @@ public enum RegistryClient {
         };
     }
 
-    private static String python() {
+    /// The interpreter that has the serializers. Skips the test if it is not installed.
+    public static String python() {
         Path python = Home.npm().resolveSibling("python/bin/python");
         if (!Files.isExecutable(python) && Requirement.isOnPath("micromamba")) {
             Requirement.missing("Confluent's Python serializers", ".ci/python");
