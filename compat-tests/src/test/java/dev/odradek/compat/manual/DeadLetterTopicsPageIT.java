@@ -22,7 +22,9 @@ class DeadLetterTopicsPageIT {
 
     @Test
     void rejectedRecordReachesDeadLetterTopic() throws IOException {
-        Page page = Page.read("operating/dead-letter-topics.md");
+        Page page =
+                Page.read("operating/dead-letter-topics.md")
+                        .expecting("print.headers", "prints \"__dlq.errors.group:workers\"");
         assertThat(page.headings()).containsExactly(SET_UP, READ);
         try (var host = PackagedMachine.standalone("dead-letter-topics-page")) {
             host.restart();
