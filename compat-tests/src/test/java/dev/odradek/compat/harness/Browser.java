@@ -13,7 +13,8 @@ import java.util.Optional;
 public final class Browser {
     static final Path SCRIPTS = Path.of("compat-tests/src/test/resources/console");
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    /// A script prints a line for each step, so the limit does not depend on their number.
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(3);
 
     private Browser() {}
 
@@ -51,7 +52,15 @@ public final class Browser {
         environment.put("CHROMIUM", binary().orElseThrow().toString());
         Path folder = Home.work().resolve("console");
         try (Child browser = Child.start(folder, test, environment, command)) {
-            assertThat(browser.awaitExit(TIMEOUT)).as(browser.printed()).isZero();
+            while (browser.isAlive()) {
+                String steps = browser.out();
+                Await.within(STEP_TIMEOUT)
+                        .showing(browser::printed)
+                        .until(
+                                "the next step of " + test,
+                                () -> !browser.isAlive() || !browser.out().equals(steps));
+            }
+            assertThat(browser.awaitExit(STEP_TIMEOUT)).as(browser.printed()).isZero();
             return browser.out();
         }
     }
