@@ -18,13 +18,22 @@ final class GroupProgress {
     private final Map<TopicPartition, Long> read = new HashMap<>();
     private final Map<TopicPartition, Long> committed = new HashMap<>();
     private final Map<Assignment, Long> positions = new HashMap<>();
+    private final Map<Object, Map<TopicPartition, Long>> committedBeforePoll = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
 
     private record Assignment(Object member, TopicPartition partition) {}
 
+    /// A later commit may race with the member's offset fetch. As in Kafka, a partition moves
+    /// without a revocation if its member reports that it does not own it yet, so two members can
+    /// read it briefly.
+    synchronized void beforePoll(Object member) {
+        committedBeforePoll.put(member, Map.copyOf(committed));
+    }
+
     synchronized void onAssigned(Object member, TopicPartition partition, long position) {
         positions.put(new Assignment(member, partition), position);
-        long least = committed.getOrDefault(partition, 0L);
+        long least =
+                committedBeforePoll.getOrDefault(member, committed).getOrDefault(partition, 0L);
         if (position < least) {
             addViolation(
                     "%s: starts at %d, but the committed offset is %d", partition, position, least);

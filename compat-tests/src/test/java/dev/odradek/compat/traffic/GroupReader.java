@@ -151,6 +151,7 @@ final class GroupReader implements AutoCloseable {
                         }
                     });
             while (!abandoned && !member.isReplaced) {
+                progress.beforePoll(member);
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
                 records.forEach(record ->
                         progress.onRead(

@@ -52,6 +52,19 @@ class TrafficVerifiersTest {
         });
     }
 
+    @Test
+    void groupMustSeeCommitsThatPrecedeThePoll() {
+        var group = new GroupProgress();
+        group.beforePoll("early");
+        group.onCommitted(Map.of(ORDERS, new OffsetAndMetadata(7)));
+        group.beforePoll("late");
+
+        group.onAssigned("early", ORDERS, 1);
+        group.onAssigned("late", ORDERS, 2);
+
+        assertThat(group.violations()).singleElement().asString().contains("starts at 2");
+    }
+
     /// Share groups promise no order.
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "REORDERED")
