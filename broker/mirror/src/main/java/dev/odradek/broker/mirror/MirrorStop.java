@@ -3,6 +3,7 @@ package dev.odradek.broker.mirror;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Retry;
@@ -69,7 +70,7 @@ public final class MirrorStop {
                         () -> MirroredTopics.read(target, pattern).thenAccept(this::choose))
                 // The states have just been read, so only a second attempt reads them again.
                 .thenCompose(_ -> attempt(chosen).exceptionallyCompose(_ -> makeWritable()))
-                .thenCompose(_ -> step(STILL_READ_ONLY, this::requireWritable))
+                .thenCompose(_ -> awaitWritable())
                 .thenApply(_ -> result());
     }
 
@@ -87,7 +88,7 @@ public final class MirrorStop {
                                 "The mirrors are still read-only, and may no longer be copied",
                                 () -> remaining().thenCompose(copy::close)))
                 .thenCompose(_ -> makeWritable())
-                .thenCompose(_ -> step(STILL_READ_ONLY, this::requireWritable))
+                .thenCompose(_ -> awaitWritable())
                 .thenCompose(_ ->
                         step(
                                 "The topics are writable, but may be incomplete",
@@ -135,11 +136,12 @@ public final class MirrorStop {
     }
 
     /// Producers do not retry a write that a leader rejects because it has not seen the stop yet.
-    private CompletableFuture<?> requireWritable() {
-        return target.refresh()
-                .thenCompose(view ->
-                        MirroredTopics.probe(
-                                target, view.partitions(chosen.keySet()), CopyWrite.NOT_COPYING))
+    private CompletableFuture<Boolean> awaitWritable() {
+        return step(STILL_READ_ONLY, () -> target.refresh().thenCompose(this::requireWritable));
+    }
+
+    private CompletableFuture<?> requireWritable(ClusterView view) {
+        return MirroredTopics.probe(target, view.partitions(chosen.keySet()), CopyWrite.NOT_COPYING)
                 .thenAccept(probed -> probed.orThrow("confirm the stop of"));
     }
 

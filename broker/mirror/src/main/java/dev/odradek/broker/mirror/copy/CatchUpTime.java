@@ -8,6 +8,27 @@ final class CatchUpTime {
     private long caughtUpMs = TopicMirror.NEVER;
     private long goalEnd = -1;
     private long goalMs;
+    private long beganMs;
+
+    /// The time of a fetch for an empty copy, or -1. It lasts only once its records are written,
+    /// because another copier may begin the copy with older ones.
+    private long beginningMs = -1;
+
+    CatchUpTime(long createdMs) {
+        this.beganMs = createdMs;
+    }
+
+    void onFetchedForEmptyCopy(long timeMs) {
+        beginningMs = timeMs;
+    }
+
+    void onWritten() {
+        beganMs = beganMs();
+    }
+
+    void onDiscarded() {
+        beginningMs = -1;
+    }
 
     /// Notes that the source ended at or before `end` at the given time.
     void onSourceEnd(long end, long timeMs) {
@@ -26,5 +47,10 @@ final class CatchUpTime {
 
     long ms() {
         return caughtUpMs;
+    }
+
+    /// When the copy was last known to be empty. Earlier tombstones had nothing to delete in it.
+    long beganMs() {
+        return Math.max(beganMs, beginningMs);
     }
 }

@@ -36,7 +36,7 @@ final class PartitionCopy {
     private final Clock clock;
     private final Set<Call> inFlight = EnumSet.noneOf(Call.class);
     private final ExponentialBackoff backoff = new ExponentialBackoff(100, 3_000);
-    private final CatchUpTime caughtUp = new CatchUpTime();
+    private final CatchUpTime caughtUp;
     private final HistoryCheck history;
     private CopiedTopic topic;
     private int attempt;
@@ -75,18 +75,11 @@ final class PartitionCopy {
     /// Whether the last of [#unwritten] must wait for another verification.
     private boolean isLastSuspect;
 
-    /// Earlier tombstones do not matter, because the copy had nothing for them to delete.
-    private long beganMs;
-
-    /// When the first of [#unwritten] was fetched for an empty copy, or -1. It becomes [#beganMs]
-    /// only with that write, because another copier may begin the copy with older records.
-    private long beginningMs = -1;
-
     PartitionCopy(TopicPartition id, CopiedTopic topic, Clock clock) {
         this.id = id;
         this.topic = topic;
         this.clock = clock;
-        this.beganMs = topic.mirror().createdMs();
+        this.caughtUp = new CatchUpTime(topic.mirror().createdMs());
         this.history = new HistoryCheck(this, clock);
     }
 
@@ -277,7 +270,7 @@ final class PartitionCopy {
             batches = trailingGap(fetched);
         }
         if (!hasRecords() && unwritten.isEmpty()) {
-            beginningMs = fetched.sentMs();
+            caughtUp.onFetchedForEmptyCopy(fetched.sentMs());
         } else if (batches != null && batches.hasGaps() && mayHaveMissedTombstones()) {
             halt(
                     "the source was compacted while the copy was more than delete.retention.ms (%s) behind, so tombstones may be missing"
@@ -358,7 +351,7 @@ final class PartitionCopy {
     }
 
     private boolean mayHaveMissedTombstones() {
-        long sinceMs = Math.max(Math.max(beganMs, beginningMs), caughtUpMs());
+        long sinceMs = Math.max(caughtUp.beganMs(), caughtUpMs());
         return topic.isCompacted() && clock.wallMs() - sinceMs > topic.tombstoneRetentionMs();
     }
 
@@ -368,7 +361,7 @@ final class PartitionCopy {
 
     void onWritten() {
         RewrittenBatches written = unwritten.remove();
-        beganMs = Math.max(beganMs, beginningMs);
+        caughtUp.onWritten();
         position = new CopyWrite(position.leaderEpoch(), written.end());
         probeAtMs = clock.monotonicMs() + PROBE_INTERVAL_MS;
         history.onCopied(written.sourceEpoch());
@@ -423,7 +416,7 @@ final class PartitionCopy {
         attempt++;
         inFlight.clear();
         unwritten.clear();
-        beginningMs = -1;
+        caughtUp.onDiscarded();
         isVerified = false;
         gapEnd = -1;
         emptyFetches = 0;
