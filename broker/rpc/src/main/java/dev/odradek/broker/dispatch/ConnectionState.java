@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -220,9 +221,14 @@ public final class ConnectionState {
     /// is kept when the connection closes, because requests that were already received are still
     /// processed. Called on the event loop.
     public <T> T attach(Class<T> type, Supplier<T> factory) {
+        return attach(type, factory, (_, supplier) -> supplier.get());
+    }
+
+    /// Passes `context` to the factory, so that the caller allocates no lambda.
+    public <T, C> T attach(Class<T> type, C context, BiFunction<ConnectionState, C, T> factory) {
         T value = attachment(type);
         if (value == null) {
-            value = factory.get();
+            value = factory.apply(this, context);
             attachments.put(type, value);
         }
         return value;

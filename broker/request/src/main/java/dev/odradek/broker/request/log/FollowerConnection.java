@@ -34,19 +34,13 @@ final class FollowerConnection {
     private boolean isAuthorized;
     private int pendingFetches;
 
-    private FollowerConnection(PartnerDeadlines deadlines, TaskQueue loop) {
+    private FollowerConnection(ConnectionState connection, PartnerDeadlines deadlines) {
         this.deadlines = deadlines;
-        this.loop = loop;
+        this.loop = connection.loop();
     }
 
     static FollowerConnection of(ConnectionState connection, PartnerDeadlines deadlines) {
-        // Only the first fetch allocates the lambda.
-        if (connection.attachment(FollowerConnection.class) instanceof FollowerConnection known) {
-            return known;
-        }
-        return connection.attach(
-                FollowerConnection.class,
-                () -> new FollowerConnection(deadlines, connection.loop()));
+        return connection.attach(FollowerConnection.class, deadlines, FollowerConnection::new);
     }
 
     /// The previous decision applies until the authorizer returns a new one, so that a slow or
