@@ -26,12 +26,13 @@ final class RollMarker {
         if (baseOffset <= sparseOffset || state.config.compaction().enabled()) {
             return;
         }
-        long marked = state.marks().offset(Mark.SPARSE);
+        long marked = sparseOffset == UNREAD ? state.marks().offset(Mark.SPARSE) : sparseOffset;
+        sparseOffset = UNREAD;
         if (marked < baseOffset && !state.marks().move(Mark.SPARSE, marked, baseOffset)) {
             state.marks().set(Mark.SPARSE, baseOffset);
         }
         LoopGuard.allowingForce(() -> disk.syncDirectory(state.directory));
-        sparseOffset = baseOffset;
+        sparseOffset = Math.max(marked, baseOffset);
     }
 
     /// Makes the mark cover the active segment, before the next one is created. That takes a sync
