@@ -22,7 +22,9 @@ class ReleasedDirectoryIT {
         "8c46a880, true,  false",
         "8c46a880, true,  true",
         "f928a4b0, true,  false",
-        "f928a4b0, true,  true"
+        "f928a4b0, true,  true",
+        "9a2e8aa0, true,  false",
+        "9a2e8aa0, true,  true"
     })
     void servesAllDataOfReleasedVersion(String release, boolean hasTransactions, boolean isKilled) {
         Path home = Home.released(release);
