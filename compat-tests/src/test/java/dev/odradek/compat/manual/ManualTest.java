@@ -24,7 +24,10 @@ class ManualTest {
     private static final Path ROOT = Home.checkout();
     private static final Path DOCS = ROOT.resolve("docs");
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]+))?\\)");
-    private static final Pattern RUNBOOK = Pattern.compile("runbook_url: (.+)");
+    private static final Pattern ALERT =
+            Pattern.compile("(?s)- alert: (\\w+).*?runbook_url: (\\S+)");
+    private static final Pattern ALERT_ROW =
+            Pattern.compile("(?m)^\\| `(\\w+)` \\| \\[.+]\\((.+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?m)^\\| `([^`]+)`");
 
@@ -71,9 +74,30 @@ class ManualTest {
     void alertsLinkToSectionsThatExist() {
         String rules = read(ROOT.resolve("package/monitoring/alerts.yml"));
 
-        assertThat(RUNBOOK.matcher(rules).results().map(link -> link.group(1).split("#")))
+        assertThat(ALERT.matcher(rules).results().map(rule -> rule.group(2).split("#")))
                 .isNotEmpty()
                 .allSatisfy(link -> assertThat(anchors(ROOT.resolve(link[0]))).contains(link[1]));
+    }
+
+    @Test
+    void runbookListsEveryAlertWithItsLink() {
+        String rules = read(ROOT.resolve("package/monitoring/alerts.yml"));
+        String rows =
+                read(DOCS.resolve("operating/runbook-alerts.md"))
+                        .replace("](#", "](runbook-alerts.md#");
+
+        assertThat(
+                        ALERT_ROW
+                                .matcher(rows)
+                                .results()
+                                .map(row -> row.group(1) + " docs/operating/" + row.group(2)))
+                .isNotEmpty()
+                .containsExactlyElementsOf(
+                        ALERT.matcher(rules)
+                                .results()
+                                .map(rule -> rule.group(1) + " " + rule.group(2))
+                                .sorted()
+                                .toList());
     }
 
     @Test
