@@ -32,12 +32,13 @@ public final class Systemd {
                   service=$!
                   ;;
                 "stop $name" | "disable --now $name")
+                  [ -n "${service:-}" ] || return 0
                   kill "$service"
                   wait "$service" || status=$?
                   grep -qx "SuccessExitStatus=$status" "$unit" || { cat "$journal"; echo "exited with $status"; return 1; }
                   ;;
                 "restart $name")
-                  [ -z "${service:-}" ] || systemctl stop $name || return
+                  systemctl stop $name || return
                   systemctl start $name
                   ;;
                 *) return 1 ;;

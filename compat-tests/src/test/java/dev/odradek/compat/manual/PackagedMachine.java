@@ -165,6 +165,12 @@ final class PackagedMachine implements AutoCloseable {
         run("systemctl start odradek");
     }
 
+    /// Starts a node that must exit with an error, and returns its output.
+    String failToStart() {
+        start();
+        return output("! wait $service && unset service && cat " + Systemd.JOURNAL);
+    }
+
     void stop() {
         run("systemctl stop odradek");
     }

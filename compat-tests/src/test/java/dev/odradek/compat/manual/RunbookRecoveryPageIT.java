@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.RoundTrip;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,11 +19,31 @@ import org.junit.jupiter.api.Test;
 class RunbookRecoveryPageIT {
     private static final String INTRODUCTION = "Recovery and backup";
     private static final String DIRECTORY = "Replace a lost metadata directory";
+    private static final String DAMAGE = "Recover a damaged metadata log";
+    private static final String COPY = "Copy the log from another node";
+    private static final String TRUNCATE = "Truncate the log";
     private static final String MAJORITY = "Recover from a lost majority";
     private static final String QUORUM_STATE = "Restore lost quorum-state files";
     private static final String PARTITION = "Recover a partition without a leader";
     private static final String BACKUP = "Back up the cluster";
     private static final String RESTORE = "Restore a backup";
+    private static final Pattern REFUSAL =
+            Pattern.compile("(\\d+\\.log): the log is corrupt at offset \\d+, byte (\\d+)");
+    private static final String SINGLE_CONTROLLER =
+            """
+            controller.quorum.bootstrap.servers=kafka-1:9093
+            metadata.log.segment.ms=2000
+            min.insync.replicas=1
+            offsets.topic.num.partitions=1
+            offsets.topic.replication.factor=1
+            """;
+    private static final String BROKER_ONLY =
+            """
+            process.roles=broker
+            metadata.log.max.snapshot.interval.ms=2000
+            listeners=PLAINTEXT://kafka-2:9092
+            advertised.listeners=PLAINTEXT://kafka-2:9092
+            """;
 
     @Test
     void recoversTheQuorumAPartitionAndABackup() throws Exception {
@@ -29,6 +52,9 @@ class RunbookRecoveryPageIT {
                 .containsExactly(
                         INTRODUCTION,
                         DIRECTORY,
+                        DAMAGE,
+                        COPY,
+                        TRUNCATE,
                         MAJORITY,
                         QUORUM_STATE,
                         PARTITION,
@@ -48,6 +74,91 @@ class RunbookRecoveryPageIT {
             loseLastInSyncReplica(page, cluster);
             backUpAndRestore(page, cluster);
         }
+    }
+
+    @Test
+    void recoversTheDamagedLogOfASingleController() throws Exception {
+        Page page =
+                Page.read("operating/runbook-recovery.md")
+                        .expecting("kafka-dump-log.sh", "prints \"partitionLeaderEpoch\"");
+        try (var cluster = new PageCluster("runbook-recovery-single-controller")) {
+            cluster.machine(1).write("server.properties", cluster.properties(1, SINGLE_CONTROLLER));
+            cluster.machine(2)
+                    .write(
+                            "server.properties",
+                            cluster.properties(2, SINGLE_CONTROLLER + BROKER_ONLY));
+            formatAndStart(page, cluster.machine(1), "--standalone");
+            formatAndStart(page, cluster.machine(2), "--no-initial-controllers");
+            cluster.create(new NewTopic("orders", Map.of(0, List.of(2, 1))));
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one"));
+
+            copyLogOfRunningBroker(page, cluster);
+            cluster.awaitIsr("orders", 1, 2);
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two"));
+
+            truncateLog(page, cluster);
+            cluster.awaitIsr("orders", 1, 2);
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two", "three"));
+        }
+    }
+
+    private static void formatAndStart(Page page, PackagedMachine machine, String option) {
+        machine.run("echo cluster_id=b2RyYWRlay1ydW5ib29rcw >cluster.env");
+        machine.follow(page.blocks(INTRODUCTION));
+        machine.run("$format " + option);
+        machine.restart();
+    }
+
+    private static void copyLogOfRunningBroker(Page page, PageCluster cluster) throws Exception {
+        PackagedMachine controller = cluster.machine(1);
+        PackagedMachine broker = cluster.machine(2);
+        damageCreationOf("orders", controller);
+
+        controller.follow(page.blocks(DAMAGE));
+        broker.follow(page.blocks(COPY).subList(0, 2));
+        Files.copy(broker.file("metadata.tar"), controller.file("metadata.tar"));
+        controller.run(page.blocks(COPY).getLast());
+
+        controller.awaitStarted();
+    }
+
+    private static void truncateLog(Page page, PageCluster cluster) throws Exception {
+        PackagedMachine controller = cluster.machine(1);
+        PackagedMachine broker = cluster.machine(2);
+        cluster.create(new NewTopic("clicks", Map.of(0, List.of(1))));
+        RoundTrip.check(cluster.bootstrap(), "clicks", List.of("stray"));
+        Matcher error = damageCreationOf("clicks", controller);
+
+        controller.follow(page.blocks(DAMAGE));
+        broker.kill();
+        broker.run("mv $log /backup");
+        controller.run("file=$log/%s byte=%s".formatted(error.group(1), error.group(2)));
+        controller.follow(page.blocks(TRUNCATE));
+        broker.start();
+
+        controller.awaitStarted();
+        broker.awaitStarted();
+        controller.await(
+                "kafka-dump-log.sh --print-data-log --files /data/*/logs/clicks-*-stray/*.log",
+                "payload: stray");
+    }
+
+    /// Changes a byte of the record that created a topic, once a later segment exists.
+    ///
+    /// @return the match of [#REFUSAL] in the output of the next start
+    private static Matcher damageCreationOf(String topic, PackagedMachine controller) {
+        controller.run(
+                """
+                IFS=: read -r segment position _ < <(grep -Habo %s $log/*.log)
+                ls $log/*.log | tail -n 1 | grep -F $segment # repeat until it prints nothing
+                systemctl stop odradek
+                printf X | dd of=$segment bs=1 seek=$position conv=notrunc
+                """
+                        .formatted(topic));
+        String output = controller.failToStart();
+        Matcher error = REFUSAL.matcher(output);
+        assertThat(error.find()).as(output).isTrue();
+        return error;
     }
 
     private static void loseTwoMetadataDirectories(Page page, PageCluster cluster)
