@@ -9,11 +9,16 @@ import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicChange;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Counts the elections that operators need to know about: unclean elections, which may have lost
 /// records, and elections from the ELR, whose replicas are outside the ISR but have all committed
 /// records (KIP-966).
 public final class LeaderElections implements MetadataPublisher.Subscriber {
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.controller.LeaderElections");
+
     private final Meter unclean;
     private final Meter eligible;
 
@@ -31,16 +36,23 @@ public final class LeaderElections implements MetadataPublisher.Subscriber {
                         if (was != null
                                 && now.hasLeader()
                                 && now.leaderEpoch() != was.leaderEpoch()) {
-                            count(was, now);
+                            count(topic.after().name(), id, was, now);
                         }
                     });
         }
     }
 
-    private void count(PartitionRegistration was, PartitionRegistration now) {
+    private void count(String topic, int id, PartitionRegistration was, PartitionRegistration now) {
         if (now.leaderRecoveryState() == LeaderRecoveryState.RECOVERING
                 && was.leaderRecoveryState() != LeaderRecoveryState.RECOVERING) {
             unclean.mark(1);
+            log.warn(
+                    "Unclean leader election for {}-{}: broker {} leads in epoch {}, and may lack acknowledged records. The replicas are {}",
+                    topic,
+                    id,
+                    now.leader(),
+                    now.leaderEpoch(),
+                    now.replicas());
         } else if (was.elr().contains(now.leader())) {
             eligible.mark(1);
         }
