@@ -6,6 +6,10 @@ import java.nio.file.Path;
 /// Thrown if a quorum file is corrupt, missing or unsupported. The message is one line that names
 /// the file, the problem and the remedy.
 public final class MetadataFileException extends RuntimeException {
+    /// The remedy for a damaged log or snapshot, which may be the only copy of the metadata.
+    static final String RESTORE =
+            "restore the file, or, if a majority of the controllers runs, replace this metadata directory; see \"Recover a damaged metadata log\" in the recovery runbook";
+
     private final Path file;
 
     /// @param remedy what the operator can do, in the imperative

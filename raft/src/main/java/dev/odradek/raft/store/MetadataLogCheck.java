@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 /// [DamagePolicy] before any flushed record is removed.
 final class MetadataLogCheck implements RecoveryCheck {
     private static final Logger log = LoggerFactory.getLogger(MetadataLogCheck.class);
-    private static final String REMEDY =
-            "no record was removed. Restore the file, or, if a majority of the controllers runs, replace this metadata directory; see \"Recover a damaged metadata log\" in the recovery runbook";
+    private static final String REMEDY = "no record was removed; " + MetadataFileException.RESTORE;
 
     private final Disk disk;
     private final Path directory;

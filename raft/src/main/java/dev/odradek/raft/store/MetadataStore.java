@@ -74,7 +74,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
                     "the log starts at offset "
                             + records.startOffset()
                             + ", but no snapshot covers the earlier records",
-                    "restore the latest *.checkpoint file, or reformat this directory");
+                    "the latest *.checkpoint file is missing; " + MetadataFileException.RESTORE);
         }
         // Only now: if the first segment is lost, an older snapshot is needed with its copy.
         for (Path file : obsolete) {
@@ -107,8 +107,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
             return MetadataFileException.unsupported(directory, "offset " + offset, unsupported);
         }
         String text = "the log is corrupt at offset " + offset + ": " + problem;
-        String remedy =
-                "restore the directory, or reformat it if other controllers have the metadata";
+        String remedy = MetadataFileException.RESTORE;
         return cause == null
                 ? new MetadataFileException(directory, text, remedy)
                 : new MetadataFileException(directory, text, remedy, cause);

@@ -195,6 +195,7 @@ class KafkaDirectoryTest {
                 .isInstanceOf(MetadataFileException.class)
                 .hasMessageContaining(node.directory().toString())
                 .hasMessageContaining("no snapshot covers the earlier records")
+                .hasMessageContaining("if a majority of the controllers runs")
                 .hasMessageNotContaining("\n");
     }
 
