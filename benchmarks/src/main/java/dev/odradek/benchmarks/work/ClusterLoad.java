@@ -37,6 +37,8 @@ public record ClusterLoad(
             broker.recordFigure(name, "cpu", "CPU of all nodes", unit, used.work() * percent);
             broker.recordDetail(name, "gc", "of which GC", unit, used.collector() * percent);
             broker.recordDetail(name, "jit", "JIT compilation", unit, used.compilers() * percent);
+            broker.recordFigure(
+                    name, "rss", "resident set of all nodes", FigureUnit.MIB, broker.residentMib());
             CommonFigures.latencies(broker, name, "end-to-end", latencies);
             return new Cost(used.work() * percent, latencies.getValueAtPercentile(99));
         } finally {
