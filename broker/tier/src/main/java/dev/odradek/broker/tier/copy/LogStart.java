@@ -46,7 +46,8 @@ final class LogStart {
         if (!isRaising) {
             log.warn(
                     "Raising the log start offset of {} from {} to {}, because the remote log"
-                            + " metadata lists no earlier records. Another leader has deleted them",
+                            + " metadata lists no earlier records. Another leader has deleted them,"
+                            + " unless both that metadata and this log's leader-epoch-checkpoint were lost",
                     term.id(),
                     term.log().logStartOffset(),
                     offset);

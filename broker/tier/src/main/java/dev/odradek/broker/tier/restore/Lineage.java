@@ -28,7 +28,8 @@ public record Lineage(List<CountedSegment> segments, long startOffset, long logS
     public record Gap(long firstOffset, long lastOffset) {}
 
     /// @param epochs the epochs stored with the head. They begin at the log start offset of the
-    ///   time of its copy, so records that had been deleted by then stay deleted
+    ///   last deletion of segments, so records that only DeleteRecords has removed since then
+    ///   return
     static Lineage of(RemoteSegments copies, LeaderEpochs epochs) {
         long logStartOffset = epochs.entries().getFirst().startOffset();
         var chain = new ArrayList<CountedSegment>();
