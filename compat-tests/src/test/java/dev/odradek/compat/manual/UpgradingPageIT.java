@@ -27,7 +27,9 @@ class UpgradingPageIT {
 
     @Test
     void restartsEveryNodeAndChangesFeatureLevels() throws Exception {
-        Page page = Page.read("operating/upgrading.md");
+        Page page =
+                Page.read("operating/upgrading.md")
+                        .expecting("--at-min-isr-partitions", "prints nothing");
         assertThat(page.headings())
                 .containsExactly(INTRODUCTION, CHECK, IGNORED, RESTART, RAISE, BACK);
         try (var cluster = new PageCluster("upgrading-page")) {
