@@ -36,7 +36,7 @@ class KubernetesPageIT {
 
     @BeforeEach
     void startCluster(TestInfo test) throws IOException {
-        page = Page.read("operating/kubernetes.md");
+        page = Page.read("operating/kubernetes.md").expecting("synced.sh", "prints \"synced\"");
         assertThat(page.headings())
                 .containsExactly(PREPARE, INSTALL, SECURE, UPDATE, SCALE, SHRINK, REPLACE);
         kubernetes = Kubernetes.start(test.getTestMethod().orElseThrow().getName());

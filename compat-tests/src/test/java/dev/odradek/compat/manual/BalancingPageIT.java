@@ -18,7 +18,9 @@ class BalancingPageIT {
 
     @Test
     void fillsABrokerFromAnExportedPlanAndDrainsIt() throws Exception {
-        Page page = Page.read("operating/balancing.md");
+        Page page =
+                Page.read("operating/balancing.md")
+                        .expecting("curl -s ", "repeat until it prints \"reason\"");
         assertThat(page.headings()).containsExactly(PREVIEW, TURN_ON, DRAIN);
         try (var cluster = new PageCluster("balancing-page")) {
             // The first node that starts gets the port, and any node serves the routes.

@@ -21,7 +21,8 @@ final class Operator implements AutoCloseable {
     static final String SWITCH = "Switch the clients";
     static final String LOST = "If the source is lost";
 
-    private final Page page = Page.read("operating/mirroring.md");
+    private final Page page =
+            Page.read("operating/mirroring.md").expecting("--now", "prints \"writable\"");
     private final Machine machine;
 
     /// Connects to plaintext listeners.
