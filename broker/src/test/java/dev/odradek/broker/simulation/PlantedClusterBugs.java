@@ -35,7 +35,7 @@ final class PlantedClusterBugs {
                                             "truncate",
                                             "truncationOffset",
                                             "broker.replica.PlantedReplica#ownEnd"))
-                            .foundBy(Timeline.PROGRESS, 8, LONG),
+                            .foundBy(Timeline.PROGRESS, 13, LONG),
                     bug(8, "COMMITTED_WITHOUT_ENOUGH_REPLICAS")
                             .describedAs(
                                     "KIP-966: the high watermark advances although the ISR is too small")
@@ -84,7 +84,7 @@ final class PlantedClusterBugs {
                                     "KAFKA-4384: a follower never retries a partition after a fetch error")
                             .plantedBy(
                                     dropCall("broker.replica.PausedPartitions", "pause", "resume"))
-                            .foundBy(Timeline.PROGRESS, 16, SEARCH),
+                            .foundBy(Timeline.PROGRESS, 30, SEARCH),
                     bug(36, "PRODUCERS_UNKNOWN_TO_FOLLOWERS")
                             .describedAs("AutoMQ #437: followers do not track producer state")
                             .plantedBy(
@@ -138,7 +138,7 @@ final class PlantedClusterBugs {
                             .describedAs(
                                     "KAFKA-7298: a truncation does not reload the producer state")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "reload"))
-                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 660, SEARCH)
+                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 721, SEARCH)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(

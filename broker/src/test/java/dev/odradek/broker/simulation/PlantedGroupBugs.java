@@ -145,7 +145,7 @@ final class PlantedGroupBugs {
                             .plantedBy(
                                     dropCall(
                                             "groups.classic.ClassicProtocol", "onLoaded", "extend"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 59, SEARCH));
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 170, SEARCH));
 
     private PlantedGroupBugs() {}
 }

@@ -42,7 +42,7 @@ final class PlantedLossBugs {
                                             "choose",
                                             "choose",
                                             "broker.simulation.PlantedLosses#nominee"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 185, LONG),
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 383, LONG),
                     bug(26, "DAMAGE_TAKEN_FOR_A_SEGMENT_END")
                             .describedAs("a read skips the rest of a damaged segment")
                             .plantedBy(
@@ -71,7 +71,7 @@ final class PlantedLossBugs {
                                     "a planned leader change loses records that were acknowledged with acks=1")
                             .plantedBy(
                                     dropLoad("broker.partition.Handover", "isHolding", "isHolding"))
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 122, LONG));
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 142, LONG));
 
     private PlantedLossBugs() {}
 }

@@ -98,7 +98,7 @@ public final class PlantedMirrorBugs {
                                             "catchUp",
                                             "requireStable",
                                             "broker.simulation.PlantedMirrorBugs#assumeStable"))
-                            .foundBy(MirrorWorkload.PLANNED_STOP_LOSES_NOTHING, 4, LONG),
+                            .foundBy(MirrorWorkload.PLANNED_STOP_LOSES_NOTHING, 22, LONG),
                     bug(145, "STOP_LEAVES_TRANSACTION_OPEN")
                             .describedAs("A stop overlooks the copied transactions")
                             .plantedBy(

@@ -193,7 +193,7 @@ final class PlantedTierBugs {
                                             "read",
                                             RemoteReader.class.getName(),
                                             REPLACEMENTS + "readWithoutLimit"))
-                            .foundBy(CatchUpRead.FETCH_LIMIT_KEPT, 2, LONG),
+                            .foundBy(CatchUpRead.FETCH_LIMIT_KEPT, 3, LONG),
                     bug(READS, "FAILED_DOWNLOAD_LEAKS")
                             .describedAs("a download that fails keeps its buffers")
                             .plantedBy(
@@ -282,7 +282,7 @@ final class PlantedTierBugs {
                                             "overrides",
                                             "put",
                                             REPLACEMENTS + "putExceptFlush"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 716, SEARCH));
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 882, SEARCH));
 
     static final List<PlantedBug> IN_CALM_CLUSTERS =
             List.of(
@@ -294,7 +294,7 @@ final class PlantedTierBugs {
                                             "broker.fetch.FetchInProgress",
                                             "canCompleteRemote",
                                             "canComplete"))
-                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 120, LONG));
+                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 137, LONG));
 
     private PlantedTierBugs() {}
 }

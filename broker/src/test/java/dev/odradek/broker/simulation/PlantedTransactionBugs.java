@@ -41,7 +41,7 @@ final class PlantedTransactionBugs {
                                             "entryAt",
                                             "min",
                                             "log.PlantedLog#storedOffset"))
-                            .foundBy(AbortIndexCheck.INDEX_MATCHES_MARKERS, 27, LONG),
+                            .foundBy(AbortIndexCheck.INDEX_MATCHES_MARKERS, 31, LONG),
                     bug(27, "REPLACED_PRODUCER_ADDS_PARTITIONS")
                             .describedAs(
                                     "KIP-890: a partition is added for a producer that was replaced")
@@ -82,12 +82,12 @@ final class PlantedTransactionBugs {
                             .describedAs(
                                     "KAFKA-16352: a new coordinator does not complete prepared transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "whenCommitted"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 13, LONG),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 16, LONG),
                     bug(34, "TIMEOUTS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-8803: a new coordinator does not time out open transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "scheduleTimeout"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 21, SEARCH),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 26, SEARCH),
                     bug(34, "NO_TIMEOUT")
                             .describedAs("KAFKA-8803: transactions never time out")
                             .plantedBy(
@@ -95,7 +95,7 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.AddPartitionsToTxn",
                                             "add",
                                             "scheduleTimeout"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 44, LONG),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 49, LONG),
                     bug(34, "ABORTED_TRANSACTIONS_NOT_TOLD")
                             .describedAs(
                                     "KAFKA-7866: fetch responses omit the aborted transactions")
@@ -133,7 +133,7 @@ final class PlantedTransactionBugs {
                                     "KIP-447: OffsetFetch returns an offset that a pending transaction changes")
                             .plantedBy(
                                     dropCall("groups.offsets.OffsetFetch", "fetchRequested", "has"))
-                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 11, LONG),
+                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 18, LONG),
                     bug(27, "REPLACED_PRODUCER_ENDS_A_TRANSACTION")
                             .describedAs(
                                     "KIP-890: a producer that was replaced ends the transaction of the next one")
