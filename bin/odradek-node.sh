@@ -15,6 +15,7 @@ for jar in "$broker_folder"/odradek-broker-*.jar "$broker_folder"/lib/*.jar; do 
 jvm=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djdk.reflect.useNativeAccessorOnly=true)
 # The AOT cache already has method profiles, so the compiler thresholds are lowered. At a few hundred requests per second, the
 # defaults leave the request path only partly compiled for about 15 seconds.
+# C2 keeps its inlining limits. Lower ones would shorten its 20 s of compilation under load, but the code would need 4% more CPU.
 jvm+=(-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=100 -XX:Tier4CompileThreshold=1000)
 jvm+=(-XX:Tier4BackEdgeThreshold=8000)
 # Return the memory that the compiler used at startup to the operating system. The interval is not 5 s, which would coincide

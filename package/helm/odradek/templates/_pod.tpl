@@ -98,6 +98,8 @@ volumeMounts:
 {{- $domain := include "odradek.domain" .root -}}
 {{- $voterPool := print (include "odradek.name" .root) ($values.controllers.separate | ternary "-controller" "-broker") -}}
 {{- $firstVoter := $values.controllers.separate | ternary 9000 0 -}}
+{{- /* The quorum is static. With dynamic voters, one pod must found the cluster, and with an empty volume it cannot tell a new
+cluster from its own lost disk. In exchange, a controller with a new volume has forgotten its votes. */ -}}
 {{- $voters := list -}}
 {{- range until (int $values.controllers.count) -}}
 {{- $voters = append $voters (printf "%d@%s-%d.%s:9093" (add $firstVoter .) $voterPool . $domain) -}}

@@ -1,4 +1,6 @@
 {{- /* A hook that fails the update, before anything is changed, if it would remove a broker that has replicas. */}}
+{{- /* A preStop hook could only delay the removal. By default, this one is rendered only when Helm sees the count fall, because
+kubectl apply would create it as an ordinary, immutable Job. */}}
 {{- $pool := dict "root" . "role" "broker" }}
 {{- $count := int .Values.brokers.count }}
 {{- $mode := (.Values.scaleDown).check | default "auto" }}

@@ -6,6 +6,10 @@ import dev.odradek.log.checkpoint.Mark;
 import java.io.IOException;
 
 /// Keeps the [Mark#ROLLED] and the [Mark#SPARSE] of a log up to date.
+///
+/// The cleaner's checkpoint could not show that a log was written without gaps, because operators
+/// delete checkpoints and move partitions without them. A log that Kafka or release 1.0.0 wrote has
+/// no mark, so it keeps a gap that a power failure has left.
 final class RollMarker {
     private static final long UNREAD = Long.MIN_VALUE;
 

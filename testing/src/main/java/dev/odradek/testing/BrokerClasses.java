@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Everything else comes from the test class path: the JDK, SLF4J and the types that both sides
 /// share.
+///
+/// Vulnerability scanners miss the renamed classes. The release's SBOM has the libraries' versions.
 final class BrokerClasses extends ClassLoader {
     static {
         registerAsParallelCapable();

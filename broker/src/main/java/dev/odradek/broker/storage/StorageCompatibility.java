@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Rejects directories that this release cannot serve. Runs before the node joins the quorum or
-/// loads a log, and writes nothing, so that Apache Kafka can still use the directories.
+/// loads a log, and writes nothing, so that Apache Kafka can still use the directories. A rejected
+/// startup thus needs no cleanup, at the cost of an extra pass over the metadata log.
 public final class StorageCompatibility {
     private static final Logger log = LoggerFactory.getLogger(StorageCompatibility.class);
 

@@ -4,7 +4,8 @@ import io.netty.buffer.ByteBuf;
 
 /// SipHash-2-4 with 128-bit output and a secret key. A keyed hash is used because a collision
 /// between two record keys would lose the records of one of them, and collisions cannot be
-/// constructed without the secret. See `docs/internals/decisions.md`.
+/// constructed without the secret. With Kafka's MD5, they can. The chance of an accidental
+/// collision is below 2^-76 per run.
 ///
 /// Not thread-safe: each compaction run has its own instance. Source: Aumasson, Bernstein: SipHash,
 /// with the authors' 128-bit variant.

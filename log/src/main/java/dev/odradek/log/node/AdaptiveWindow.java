@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 /// A short burst or a single slow round changes nothing. The window shrinks once no round has
 /// needed the current length for [#HOLD_MS].
 ///
+/// The two goals protect a volume's IOPS. Disk statistics are not used, because they are not
+/// portable and include other processes.
+///
 /// Not thread-safe: rounds must be reported one at a time. [#lengthMs] may be called from any
 /// thread.
 final class AdaptiveWindow {

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds where a log ends: collects the evidence in the segments of its [CrashWindow], in order,
 /// and lets [RecoveryRules] decide. It changes no file, so `odradek-verify.sh` runs it too.
+///
+/// It decides one segment at a time, so that recovery can index the segment in the same pass. The
+/// tool does not run the repairs that precede the survey, such as the completion of a swap.
 public final class CutSurvey {
     private final Disk disk;
     private final CrashWindow window;

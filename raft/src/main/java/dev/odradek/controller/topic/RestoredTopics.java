@@ -10,6 +10,10 @@ import dev.odradek.wire.metadata.ProducerIdsRecord;
 import java.util.List;
 
 /// The ways in which the creation of a topic differs if it has a [TopicRestore].
+///
+/// A topic config drives the restore instead of a new request, because stock clients can send it
+/// and the cluster stores the progress. The topic keeps its ID, so object keys need no custom
+/// metadata.
 final class RestoredTopics {
     private RestoredTopics() {}
 

@@ -16,7 +16,8 @@ import java.lang.invoke.MethodType;
 import java.util.List;
 
 /// A bytecode change to one method that plants a bug. It adds and removes no members, so a class
-/// can be edited while it is in use.
+/// can be edited while it is in use. Editing bytecode keeps switches for bugs out of the production
+/// code.
 ///
 /// @param type the class, relative to `dev.odradek`
 /// @param method the method name; lambdas in the method count as part of it

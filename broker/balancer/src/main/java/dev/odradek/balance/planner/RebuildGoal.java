@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// A broker does not recreate a replica while one of its directories is offline, because the data
 /// may still be there. Such a replica is therefore rebuilt on another broker. If the disk has been
 /// replaced, the broker recreates the replica as soon as it has started, and nothing has to move.
+///
+/// A stuck move is redirected only if it delays a rebuild. A redirection discards the partial copy,
+/// and the cause is usually a setting that the operator must fix anyway.
 final class RebuildGoal {
     private final Draft draft;
     private final Projection cluster;

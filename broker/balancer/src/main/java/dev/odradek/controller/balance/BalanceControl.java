@@ -154,6 +154,8 @@ public final class BalanceControl {
         return avoided;
     }
 
+    /// Reads the settings from the newest image, because the node's configuration follows the log
+    /// with a delay. No move can therefore come after the record that turns the balancer off.
     private BalancerConfig currentConfig() {
         ClusterView view = metadata.view();
         return view.configs().balancer(view.image().configs());

@@ -94,7 +94,8 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
     }
 
     /// Returns the configs without which an internal topic would lose state. The broker enforces
-    /// them, because defaults, precreated topics and Kafka controllers bypass any validation.
+    /// them, because defaults, precreated topics and Kafka controllers bypass any validation. Other
+    /// values are ignored instead of rejected, so that scripts that set them keep working.
     private Map<String, String> requiredCleanup(String topic) {
         if (topic.equals(schemaTopic)) {
             // Enforced compaction would delete records if the setting named the wrong topic.

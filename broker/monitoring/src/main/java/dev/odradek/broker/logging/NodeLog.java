@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /// Configures the logging of this process: standard output plus Kafka's log files if
 /// `kafka.logs.dir` names a directory, or the appenders of a custom logging configuration.
+///
+/// The default is the JDK's logging, because it starts quickly. Only a custom configuration loads
+/// log4j, so that every appender works.
 public final class NodeLog {
     private static final String MANAGER_PROPERTY = "java.util.logging.manager";
     private static final String PROVIDER_PROPERTY = "slf4j.provider";

@@ -13,6 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Client telemetry (KIP-714): the subscriptions of clients, and the metrics that they push.
+///
+/// Kafka offers it only with a plug-in, so most clusters never see these metrics. Here it is always
+/// on, at the cost of one request per client every five minutes.
 public final class TelemetryPart implements NodePart {
     /// The latest values of all clients use at most the heap size divided by this number.
     private static final int HEAP_SHARE = 16;

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Reads from another broker as a consumer, which Kafka's followers also serve (KIP-392). A replica
-/// fetch would tell the leader that this replica has fallen behind.
+/// fetch would tell the leader that this replica has fallen behind. As a consumer, it reaches only
+/// committed records.
 record BrokerSource(BrokerClient client, int brokerId, boolean isInSync, PartitionLog log)
         implements OtherReplicas.Source {
     private static final int FETCH_BYTES = 1024 * 1024;

@@ -241,9 +241,9 @@ public final class Partition {
     }
 
     /// Applies the controller's registration of the partition, unless it is older than the current
-    /// state. Does not wait for a log write in progress. If the registration starts a leader epoch
-    /// of this broker during such a write, the epoch begins when the write finishes
-    /// ([#whenEpochBegins]).
+    /// state. Does not wait for a log write in progress, because one stalled disk would then block
+    /// all leadership changes. If the registration starts a leader epoch of this broker during such
+    /// a write, the epoch begins when the write finishes ([#whenEpochBegins]).
     ///
     /// @return whether a leader epoch of this broker began in this call; false if the epoch was
     ///   deferred

@@ -22,6 +22,9 @@ import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 final class Uploads {
     /// S3 needs the size of a part before its content, so a stream is buffered one part at a time.
     /// These two limits bound the memory of all such uploads together.
+    ///
+    /// Compressing twice to learn the size would double the CPU time. A temporary file would fail
+    /// on a full disk, which is when copies matter most.
     private static final int STREAM_PART_BYTES_MAX = 32 * 1024 * 1024;
 
     private static final int STREAMS_MAX = 4;

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// The latencies come from probes: an empty fetch from other brokers, and a one-byte flush in each
 /// log directory. Real fetches also wait for records and throttles, and real flushes vary with
 /// their size. Above all, a demoted broker gets no real fetches by which it could prove its
-/// recovery.
+/// recovery. However, probes miss slowness that affects only large transfers.
 @OwnedBy("the lifecycle queue")
 public final class SlownessPart implements NodePart, HeartbeatExtension {
     private static final Logger log = LoggerFactory.getLogger(SlownessPart.class);

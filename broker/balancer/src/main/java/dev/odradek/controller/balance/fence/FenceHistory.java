@@ -12,9 +12,10 @@ import java.util.OptionalLong;
 
 /// The early fences and false alarms of the last hour, which limit further early fences.
 ///
-/// The metadata log does not show whether a fence was early. A standby controller therefore assumes
-/// so of every fence outside a controlled shutdown, and dates it when it reads the record. A
-/// failover or a restart can then only delay the next early fence.
+/// The metadata log does not show whether a fence was early, because Kafka could not read such a
+/// record. A standby controller therefore assumes so of every fence outside a controlled shutdown,
+/// and dates it when it reads the record. A failover or a restart can then only delay the next
+/// early fence.
 @OwnedBy("the controller's queue")
 final class FenceHistory {
     /// The time after an early fence in which no other broker is fenced early.

@@ -18,6 +18,10 @@ import java.util.List;
 /// | anything else | forgotten |
 ///
 /// The coordinator may have forgotten a commit too, so [#mayHaveEnded] then looks for its markers.
+///
+/// An automatic commit would be unsafe: a coordinator that has lost records reuses producer epochs,
+/// so its state may belong to another transaction. A transaction that has lost only its commit
+/// marker therefore needs an operator, who can only abort it.
 final class HangingRules {
     private HangingRules() {}
 

@@ -5,6 +5,9 @@
 /// would receive. Searches are cached, and read through one [ReadQueue] per log directory or
 /// leader, so that a slow source delays only its own partitions.
 ///
+/// The records are read because only their batches show markers and aborted records. Sampling end
+/// offsets over time would cost work between scrapes, and would have no history after a restart.
+///
 /// The state belongs to one task queue. [LagSources] is the only way to disks and other brokers.
 @NullMarked
 package dev.odradek.broker.metrics.lag;

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates JSON against one schema. It loads only the private documents of that schema and the
 /// library's bundled meta-schemas. `format` is not enforced. Thread-safe.
+///
+/// The library is json-schema-validator, because it supports all drafts and lets the caller choose
+/// what it loads.
 final class JsonValidator {
     private static final Map<Draft, JsonValidator> META_SCHEMAS = new ConcurrentHashMap<>();
 

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Throughput is smoothed: after an idle period, a client may burst up to one window's worth of
 /// quota. After that, each response throttles the client until its usage is back within the quota.
+/// Consumers that share a quota therefore take turns. Kafka instead admits eleven windows' worth
+/// and then nothing, and discards what a throttled fetch has read.
+///
 /// Source: KIP-124, KIP-219, KIP-599.
 public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCloseable {
     private static final int HEAP_BYTES_PER_CLIENT = 16 * 1024;

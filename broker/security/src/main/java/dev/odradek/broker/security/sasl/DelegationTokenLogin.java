@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Verifies delegation tokens for non-SASL protocols, in which the client sends the token ID and
 /// the HMAC. It needs no listener with SCRAM. Source: KIP-48.
 ///
+/// The console uses tokens for users without a password, because Kafka's own tool creates them with
+/// any credential, and every broker can verify and revoke them.
+///
 /// Thread-safe.
 public record DelegationTokenLogin(TokenSecret secret, Supplier<ClusterImage> image, Clock clock) {
     /// Verifies a token. The result stays valid for as long as the token is renewed. Does not

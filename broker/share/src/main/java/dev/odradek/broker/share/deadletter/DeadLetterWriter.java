@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
 /// While a topic is unavailable, the writer retries without limit. It gives up on records, and logs
 /// their offsets, only if the settings or the topic's leader rule out writing them.
 ///
+/// Kafka's few retries may not outlast a failover, and then lose records silently. Wrong settings
+/// cause no wait, because a group that ran on Kafka must not stop on Odradek.
+///
 /// Thread-safe.
 public final class DeadLetterWriter {
     private static final int MESSAGES_PER_INTERVAL = 10;

@@ -6,7 +6,9 @@ import dev.odradek.broker.node.ModuleClassLoader;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Finds the module `broker/s3` and the AWS SDK, which are not on the node's class path.
+/// Finds the module `broker/s3` and the AWS SDK, which are not on the node's class path. A node
+/// without a bucket loads none of it. The SDK is not in the AOT cache either, where it would add 12
+/// MB for every node, so the first remote read after a restart is slower.
 ///
 /// The SDK's jars include a copy of SLF4J that discards everything: at debug level, the SDK's HTTP
 /// client would log credentials.

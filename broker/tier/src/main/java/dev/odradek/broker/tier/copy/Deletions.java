@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// The upload of an unfinished copy may still create objects after they were deleted. Such a
-/// segment stays in the catalog for [CopySettings#settleMs], and is then deleted again.
+/// segment stays in the catalog for [CopySettings#settleMs], and is then deleted again. Objects
+/// remain only if the upload outlasts both deletions, and its broker stops before it can delete
+/// them.
 @OwnedBy("the tier queue")
 final class Deletions {
     private static final Logger log = LoggerFactory.getLogger(CopyManager.class);

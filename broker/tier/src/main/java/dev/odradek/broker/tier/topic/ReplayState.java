@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// Segments are kept only for the partitions that are *followed*, so that a broker's memory does
 /// not grow with the cluster. For every other partition, only the offset of its first record is
 /// kept. Following such a partition later rewinds the position to that offset. Partitions that were
-/// already followed skip the records that they have seen.
+/// already followed skip the records that they have seen. The broker's writes to this metadata
+/// partition wait meanwhile.
 ///
 /// Not thread-safe.
 final class ReplayState implements Replay {

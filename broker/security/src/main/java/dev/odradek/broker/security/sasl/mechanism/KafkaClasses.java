@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// The Kafka classes that have a built-in equivalent. They are recognized by their exact names: any
-/// other class is loaded, regardless of its package.
+/// other class is loaded, regardless of its package. The list must track Kafka's releases.
 public final class KafkaClasses {
     private static final String SECURITY = "org.apache.kafka.common.security.";
     private static final String OAUTH = SECURITY + "oauthbearer.";
