@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /// Names the single owner of a mutable type: a queue, an event loop, or a lock.
-/// `docs/internals/threads.md` lists the owners.
+/// `docs/internals/threads.md` lists the main owners.
 @Documented
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.TYPE)
