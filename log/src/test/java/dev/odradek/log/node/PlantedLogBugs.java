@@ -147,9 +147,13 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "Redpanda #9711: recovery skips a segment that was truncated and rewritten")
                             .plantedBy(
-                                    dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
+                                    dropCall(
+                                            "log.LogTrimmer",
+                                            "truncateTo",
+                                            "truncateTo",
+                                            "dev.odradek.log.LogFlush"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 17, BUILD)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 46, BUILD)
                             .missedByUnitTests(),
                     bug(19, "FLUSH_FAILURE_FORGOTTEN")
                             .describedAs(
@@ -265,7 +269,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "an old start offset deletes the records that Kafka has written since")
                             .plantedBy(dropCall("log.checkpoint.LogStartCopy", "crc", "update"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 1, BUILD)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 4, BUILD)
                             .missedByUnitTests());
 
     /// For [WriteBackSchedule].

@@ -29,7 +29,12 @@ final class PlantedTieredLogBugs {
                     bug(16, "TIERED_LOG_LOADED_AS_LOCAL")
                             .describedAs(
                                     "like KAFKA-15351: a restart moves the log start to the first local segment")
-                            .plantedBy(dropCall("log.node.LogLoading", "request", "enabled"))
+                            .plantedBy(
+                                    dropCall(
+                                            "log.node.LogLoading",
+                                            "request",
+                                            "enabled",
+                                            "dev.odradek.log.TieringConfig"))
                             .foundBy(REMOTE_RECORDS_KEPT, 1, BUILD),
                     bug(16, "RAISED_START_NOT_CHECKPOINTED")
                             .describedAs(

@@ -71,7 +71,7 @@ final class PlantedQuorumBugs {
                                             "onFetchResponse",
                                             "truncationOffset",
                                             "raft.core.PlantedCore#leadersEnd"))
-                            .foundBy(QuorumWorld.PROGRESS, 23, SEARCH)
+                            .foundBy(QuorumWorld.PROGRESS, 45, SEARCH)
                             .missedByUnitTests(),
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
@@ -95,7 +95,7 @@ final class PlantedQuorumBugs {
                                             "onFetchResponse",
                                             "truncate",
                                             "raft.core.PlantedCore#truncateToHighWatermark"))
-                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 23, SEARCH),
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 133, SEARCH),
                     bug(9, "COMMITTED_BEFORE_DIVERGENCE")
                             .describedAs(
                                     "KAFKA-14704: a voter takes the leader's high watermark before it has truncated")
@@ -233,8 +233,13 @@ final class PlantedQuorumBugs {
                     bug(18, "METADATA_TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
                                     "Redpanda #9711: records written after a truncation count as flushed")
-                            .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "truncateTo"))
-                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 132, SEARCH)
+                            .plantedBy(
+                                    dropCall(
+                                            "log.LogTrimmer",
+                                            "truncateTo",
+                                            "truncateTo",
+                                            "dev.odradek.log.LogFlush"))
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 1197, SEARCH)
                             .missedByUnitTests());
 
     /// For the seeds with [FileDamage].

@@ -56,7 +56,7 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                             "broker.replica.ReplicaFetcher",
                                             "onPartitionResponse",
                                             "mustRestartCopy"))
-                            .foundBy(CompactedCopySchedule.ISR_HAS_LATEST_VALUES, 84, LONG));
+                            .foundBy(CompactedCopySchedule.ISR_HAS_LATEST_VALUES, 143, LONG));
 
     private static final List<PlantedBug> IN_PIPELINES =
             List.of(

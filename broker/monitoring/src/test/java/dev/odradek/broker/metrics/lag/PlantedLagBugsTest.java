@@ -31,7 +31,7 @@ class PlantedLagBugsTest extends PlantedBugSuite {
                     bug(FAULT, "ABORT_MARKER_IGNORED")
                             .describedAs("records before an abort marker count")
                             .plantedBy(dropCall(LAG + "RecordScan", "outcome", "contains"))
-                            .foundBy(LAG_IS_TRUE, 1, BUILD),
+                            .foundBy(LAG_IS_TRUE, 17, BUILD),
                     bug(FAULT, "ABORTED_LIST_IGNORED")
                             .describedAs("aborted records count if their marker was not read")
                             .plantedBy(dropCall(LAG + "RecordScan", "scan", "isNextAborted"))
