@@ -34,8 +34,11 @@ final class ScannedEpochs implements SegmentVisitor {
         RecordBatchView batch = scan.batch();
         int epoch = batch.partitionLeaderEpoch();
         if (epoch >= 0 && !precedesKnownEpochs(batch.lastOffset()) && !hasDamagedEpoch(scan)) {
+            // A batch may begin before the log start. Taking that for a conflict would drop the
+            // later epochs whose records were all compacted.
+            long firstOffset = Math.max(batch.baseOffset(), knownFrom());
             // An epoch of truncated records may start inside the batch that replaced them.
-            epochs = epochs.confirm(epoch, batch.baseOffset()).confirm(epoch, batch.lastOffset());
+            epochs = epochs.confirm(epoch, firstOffset).confirm(epoch, batch.lastOffset());
         }
     }
 
@@ -47,7 +50,13 @@ final class ScannedEpochs implements SegmentVisitor {
     /// The checkpoint omits the epochs of deleted records, so their batches cannot contradict it.
     /// [EarlierEpochs] reads those that turn out not to be deleted.
     private boolean precedesKnownEpochs(long offset) {
-        return epochs.earliest() instanceof EpochEntry earliest && offset < earliest.startOffset();
+        return offset < knownFrom();
+    }
+
+    private long knownFrom() {
+        return epochs.earliest() instanceof EpochEntry earliest
+                ? earliest.startOffset()
+                : Long.MIN_VALUE;
     }
 
     /// Whether the epoch of the current batch is out of order, while the checkpoint agrees with the

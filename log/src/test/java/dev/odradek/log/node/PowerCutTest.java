@@ -11,9 +11,11 @@ import dev.odradek.log.FlushConfig;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.compact.CleanerLimits;
 import dev.odradek.log.compact.LogCleaner;
+import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.SegmentConfig;
 import dev.odradek.sim.DiskCall;
@@ -22,6 +24,7 @@ import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -465,5 +468,23 @@ final class PowerCutTest {
 
         assertThat(log.logStartOffset()).isZero();
         assertThat(log.epochs().entries()).isEqualTo(before);
+    }
+
+    /// Offset 2 was the only record of epoch 3, and is compacted away.
+    @Test
+    void keepsEpochWithoutRecordsIfTheLogStartsInsideABatch() throws IOException {
+        SimulatedNode node = node(1);
+        PartitionLog log = create(node);
+        log.appendAsLeader(batch().ofSize(2, 10), 1, AppendOrigin.CLIENT);
+        log.appendAsFollower(
+                batch().ofSize(1, 10).setLong(0, 3).setInt(BatchLayout.LEADER_EPOCH_AT, 4));
+        log.highWatermark(4);
+        log.deleteRecordsBefore(1);
+        node.directories.checkpoints().writeLogStarts();
+        log.maintenance().flush();
+        var epochs = List.of(new EpochEntry(1, 1), new EpochEntry(3, 2), new EpochEntry(4, 3));
+        EpochCheckpoint.write(node.mount, SimulatedNode.PARTITION, epochs);
+
+        assertThat(afterPowerCut(node).epochs().entries()).isEqualTo(epochs);
     }
 }
