@@ -342,7 +342,10 @@ public final class LogRecovery {
     private void rebuild(
             SegmentIndexer indexer, Segment segment, long nextBaseOffset, SegmentVisitor observer)
             throws IOException {
-        lost.markIfShortened(segment, nextBaseOffset);
+        // A segment below the log start may never have been flushed, and has nothing left to lose.
+        if (nextBaseOffset > start.recorded()) {
+            lost.markIfShortened(segment, nextBaseOffset);
+        }
         boolean hasAbortIndex = lost.hasAbortIndex(segment);
         // The snapshot after the segment also covers the batches that the damage has destroyed.
         List<Long> laterSnapshots = producers.snapshots().setAsideFrom(nextBaseOffset);

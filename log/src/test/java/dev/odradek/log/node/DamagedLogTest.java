@@ -450,6 +450,20 @@ final class DamagedLogTest {
         consume(1);
     }
 
+    @Test
+    void shortenedSegmentBelowTheLogStartIsNotMarkedAsLost() throws IOException {
+        log.highWatermark(40);
+        log.deleteRecordsBefore(10);
+        node.directories.checkpoints().writeLogStarts();
+        node.kill();
+        Damage.CUT_BETWEEN_BATCHES.apply(file(0, Kind.LOG));
+
+        log = node.start();
+
+        assertThat(file(0, Kind.LOG)).hasSize(4L * BATCH_BYTES);
+        assertThat(log.tiering().abortedTransactions(0, 40).transactions()).isEmpty();
+    }
+
     /// @param isRot whether the file keeps its modification time, as it does if the disk is faulty
     @ParameterizedTest
     @CsvSource({"true,12", "false,32"})
