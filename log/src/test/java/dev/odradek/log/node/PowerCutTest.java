@@ -24,7 +24,6 @@ import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.Codec;
-import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -476,8 +475,7 @@ final class PowerCutTest {
         SimulatedNode node = node(1);
         PartitionLog log = create(node);
         log.appendAsLeader(batch().ofSize(2, 10), 1, AppendOrigin.CLIENT);
-        log.appendAsFollower(
-                batch().ofSize(1, 10).setLong(0, 3).setInt(BatchLayout.LEADER_EPOCH_AT, 4));
+        log.appendAsFollower(batch().offset(3).epoch(4).ofSize(1, 10));
         log.highWatermark(4);
         log.deleteRecordsBefore(1);
         node.directories.checkpoints().writeLogStarts();
