@@ -27,12 +27,18 @@ public record CrashWindow(
                 startOffset);
     }
 
+    /// Whether a segment lies below the log start. It has no records left to lose, and may never
+    /// have been flushed.
+    boolean isDeleted(long nextBaseOffset) {
+        return nextBaseOffset <= startOffset;
+    }
+
     /// Whether recovery scans a segment even if its indexes are valid.
     public boolean isScanned(long nextBaseOffset) {
         return switch (trust) {
             case CLEAN_STOP -> false;
             case PAGE_CACHE -> nextBaseOffset == SegmentExtent.UNKNOWN_END;
-            case FLUSHED -> nextBaseOffset > Math.max(recoveryPoint, startOffset);
+            case FLUSHED -> nextBaseOffset > recoveryPoint && !isDeleted(nextBaseOffset);
         };
     }
 
@@ -53,7 +59,7 @@ public record CrashWindow(
             long nextBaseOffset, boolean isOldest, boolean hasIndexes, boolean mayBeElsewhere) {
         // A power failure may keep any part of an unsynced creation or deletion.
         boolean mayBeUnsynced = contains(nextBaseOffset) || (trust == Trust.FLUSHED && isOldest);
-        return nextBaseOffset > startOffset
+        return !isDeleted(nextBaseOffset)
                 && RecoveryRules.decide(
                                 new MissingSegment(
                                         isOldest, hasIndexes, mayBeUnsynced, mayBeElsewhere))

@@ -172,10 +172,11 @@ public final class LogRecovery {
                 }
                 long nextBaseOffset = later.getFirst().baseOffset();
                 if (nextBaseOffset <= untrustedOffset) {
-                    openTrusted(indexer, survey, segment, nextBaseOffset, indexProblem);
+                    openTrusted(indexer, survey, window, segment, nextBaseOffset, indexProblem);
                 } else if (check.keepsDamage() && !window.contains(nextBaseOffset)) {
                     rebuild(
                             indexer,
+                            window,
                             segment,
                             nextBaseOffset,
                             survey.observerOf(segment.baseOffset(), true));
@@ -273,6 +274,7 @@ public final class LogRecovery {
     private void openTrusted(
             SegmentIndexer indexer,
             CutSurvey survey,
+            CrashWindow window,
             Segment segment,
             long nextBaseOffset,
             @Nullable String indexProblem)
@@ -281,6 +283,7 @@ public final class LogRecovery {
             logRebuild(segment, indexProblem);
             rebuild(
                     indexer,
+                    window,
                     segment,
                     nextBaseOffset,
                     survey.observerOf(segment.baseOffset(), false));
@@ -340,12 +343,13 @@ public final class LogRecovery {
 
     /// Rebuilds the indexes of a flushed, closed segment around any damage.
     private void rebuild(
-            SegmentIndexer indexer, Segment segment, long nextBaseOffset, SegmentVisitor observer)
+            SegmentIndexer indexer,
+            CrashWindow window,
+            Segment segment,
+            long nextBaseOffset,
+            SegmentVisitor observer)
             throws IOException {
-        // A segment below the log start may never have been flushed, and has nothing left to lose.
-        if (nextBaseOffset > start.recorded()) {
-            lost.markIfShortened(segment, nextBaseOffset);
-        }
+        lost.markIfShortened(segment, nextBaseOffset, window);
         boolean hasAbortIndex = lost.hasAbortIndex(segment);
         // The snapshot after the segment also covers the batches that the damage has destroyed.
         List<Long> laterSnapshots = producers.snapshots().setAsideFrom(nextBaseOffset);

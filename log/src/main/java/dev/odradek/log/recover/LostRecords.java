@@ -66,7 +66,7 @@ final class LostRecords {
         for (long baseOffset : candidates.reversed()) {
             Long previous = segments.lower(baseOffset);
             Long next = segments.higher(baseOffset);
-            if (next == null || next <= window.startOffset() || !hadRecords(baseOffset)) {
+            if (next == null || window.isDeleted(next) || !hadRecords(baseOffset)) {
                 continue;
             }
 
@@ -146,8 +146,11 @@ final class LostRecords {
     }
 
     /// Records the loss of a closed segment's last batches, before its indexes are rebuilt.
-    void markIfShortened(Segment segment, long nextBaseOffset) throws IOException {
-        if (!isShortened(segment) && !segment.hasIndexed(segment.baseOffset(), nextBaseOffset)) {
+    void markIfShortened(Segment segment, long nextBaseOffset, CrashWindow window)
+            throws IOException {
+        if (window.isDeleted(nextBaseOffset)
+                || (!isShortened(segment)
+                        && !segment.hasIndexed(segment.baseOffset(), nextBaseOffset))) {
             return;
         }
         Content content = content(segment.baseOffset());
