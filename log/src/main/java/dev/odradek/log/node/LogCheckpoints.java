@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -21,34 +20,17 @@ import org.jspecify.annotations.Nullable;
 /// startup.
 ///
 /// Every method throws [LogFailureException] if a directory cannot be written. Failed directories
-/// are skipped. The methods without a directory parameter visit all directories and are meant for
-/// startup only: on a running node one directory must not wait for another.
+/// are skipped.
 ///
 /// Thread-safe.
 final class LogCheckpoints {
-    private final DirectoryPlacement placement;
     private final LogDirectories logs;
     private final Map<LogDirectory, CheckpointUpdater> logStarts = new ConcurrentHashMap<>();
     private final CleanerOffsets cleanerOffsets;
 
-    /// @param placement supplies the online directories
-    LogCheckpoints(
-            DirectoryPlacement placement, LogDirectories logs, CleanerOffsets cleanerOffsets) {
+    LogCheckpoints(LogDirectories logs, CleanerOffsets cleanerOffsets) {
         this.cleanerOffsets = cleanerOffsets;
-        this.placement = placement;
         this.logs = logs;
-    }
-
-    void writeRecoveryPoints() {
-        forEachDirectory(this::writeRecoveryPoints);
-    }
-
-    void writeLogStarts() {
-        forEachDirectory(this::writeLogStarts);
-    }
-
-    void writeHighWatermarks() {
-        forEachDirectory(this::writeHighWatermarks);
     }
 
     /// Writes the recovery points. Offsets below the log start offset count as flushed, so the log
@@ -115,20 +97,29 @@ final class LogCheckpoints {
         }
     }
 
-    /// Applies `write` to all online directories. A failure is thrown after the other directories
-    /// have been written.
-    private void forEachDirectory(Consumer<LogDirectory> write) {
-        LogFailureException failed = null;
-        for (LogDirectory directory : placement.online()) {
-            try {
-                write.accept(directory);
-            } catch (LogFailureException e) {
-                failed = e;
-            }
-        }
-        if (failed != null) {
-            throw failed;
-        }
+    /// Whether the next startup could rely on the files as they are. They may be behind the logs,
+    /// but not ahead: new records at truncated offsets would count as flushed, replicated or
+    /// deleted.
+    boolean areSafeToKeep(LogDirectory directory) {
+        return logs.allIn(directory).stream().allMatch(each -> areSafeToKeep(directory, each));
+    }
+
+    private static boolean areSafeToKeep(LogDirectory directory, PartitionLog log) {
+        TopicPartition partition = log.topicPartition();
+        Long start = directory.entry(OffsetCheckpoint.LOG_START, partition);
+        // Without an entry, a tiered log would start at the first of its rebuilt leader epochs.
+        return (start != null || !log.config().tiering().enabled())
+                && isAtMost(start, log.logStartOffset())
+                && isAtMost(
+                        directory.entry(OffsetCheckpoint.RECOVERY_POINT, partition),
+                        log.checkpointOffset())
+                && isAtMost(
+                        directory.entry(OffsetCheckpoint.HIGH_WATERMARK, partition),
+                        log.highWatermark());
+    }
+
+    private static boolean isAtMost(@Nullable Long entry, long offset) {
+        return entry == null || entry <= offset;
     }
 
     private void write(

@@ -94,7 +94,7 @@ public final class LogDirectories {
         this.strays = new StrayLogs(environment.disk(), renames);
         this.futures = new FutureLogs(environment, loading, renames, logs);
         this.cleanerOffsets = new CleanerOffsets(directories, logs::get, futures::get);
-        this.checkpoints = new LogCheckpoints(placement, this, cleanerOffsets);
+        this.checkpoints = new LogCheckpoints(this, cleanerOffsets);
         this.moves =
                 new LogMoves(
                         this,
@@ -556,6 +556,10 @@ public final class LogDirectories {
     public DiskVolume volume(Path path) {
         LogDirectory directory = placement.online(path);
         return directory == null ? DiskVolume.UNKNOWN : directory.io().space().volume();
+    }
+
+    List<LogDirectory> online() {
+        return placement.online();
     }
 
     private List<PartitionLog> logsIn(LogDirectory directory) {

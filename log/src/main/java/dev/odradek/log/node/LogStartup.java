@@ -7,6 +7,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
+import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogTimers;
 import dev.odradek.log.PartitionLog;
 import java.nio.file.Path;
@@ -75,10 +76,9 @@ public final class LogStartup {
             var directories =
                     new LogDirectories(
                             environment, tasks, timers, settings, held, unusable, loading);
-            // Recovery may have truncated logs. Rewrite the checkpoints now, so that new records at
-            // the truncated offsets do not count as flushed or replicated.
-            directories.checkpoints().writeRecoveryPoints();
-            directories.checkpoints().writeHighWatermarks();
+            for (LogDirectory directory : directories.online()) {
+                rewriteCheckpoints(directories, directory);
+            }
             // A flush writes a log's rebuilt epochs. Without the checkpoint, the next startup would
             // take the first of them for the log start, and give up the remote records.
             Stream.concat(directories.all().stream(), directories.futures().stream())
@@ -92,6 +92,33 @@ public final class LogStartup {
                 held.forEach(directory -> directory.io().close());
                 held.forEach(LogDirectory::release);
             }
+        }
+    }
+
+    /// Recovery may have moved the offsets. A full directory stays online if it can do without the
+    /// new ones, because only then can retention free space in it.
+    private static void rewriteCheckpoints(LogDirectories logs, LogDirectory directory) {
+        LogCheckpoints checkpoints = logs.checkpoints();
+        try {
+            checkpoints.writeRecoveryPoints(directory);
+            checkpoints.writeHighWatermarks(directory);
+        } catch (LogFailureException e) {
+            if (directory.health().failure() == null && checkpoints.areSafeToKeep(directory)) {
+                log.warn(
+                        "Keeping the previous checkpoints of {} until they can be written: {}",
+                        directory.path(),
+                        String.valueOf(e.getCause()));
+                return;
+            }
+            var failure =
+                    new LogDirectoryException(
+                            directory.path(),
+                            "failed to write the checkpoints after recovery: " + e.getCause(),
+                            e.getCause());
+            if (!failure.isDiskFailure() || logs.online().stream().allMatch(directory::equals)) {
+                throw failure;
+            }
+            directory.health().failed(String.valueOf(failure.getMessage()));
         }
     }
 

@@ -61,7 +61,7 @@ final class CheckpointSchedule {
             switch (random.nextInt(70)) {
                 case 0 -> restart();
                 case 1 -> crashWhile(() -> deleteRecords(number));
-                case 2 -> crashWhile(node.directories.checkpoints()::writeLogStarts);
+                case 2 -> crashWhile(AllCheckpoints.of(node.directories)::writeLogStarts);
                 case 3 -> stopCleanly();
                 case 4 -> replaceCheckpointWhileDown();
                 case 5, 6, 7 -> startAgain(number);

@@ -99,7 +99,7 @@ final class DamagedLogTest {
             log.appendAsLeader(batch().at(NOW_MS + i).ofSize(1, 100), 0, AppendOrigin.CLIENT);
         }
         log.maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
     }
 
     @AfterEach
@@ -323,7 +323,7 @@ final class DamagedLogTest {
             log.appendAsLeader(batch().ofSize(1, 100), 5, AppendOrigin.CLIENT);
         }
         log.maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
         var epochs = log.epochs().entries();
         node.kill();
         byte[] bytes = Files.readAllBytes(file(40, Kind.LOG));
@@ -454,7 +454,7 @@ final class DamagedLogTest {
     void shortenedSegmentBelowTheLogStartIsNotMarkedAsLost() throws IOException {
         log.highWatermark(40);
         log.deleteRecordsBefore(10);
-        node.directories.checkpoints().writeLogStarts();
+        AllCheckpoints.of(node.directories).writeLogStarts();
         node.kill();
         Damage.CUT_BETWEEN_BATCHES.apply(file(0, Kind.LOG));
 
@@ -464,13 +464,30 @@ final class DamagedLogTest {
         assertThat(log.tiering().abortedTransactions(0, 40).transactions()).isEmpty();
     }
 
+    /// Invalid bytes are still reported, because they may hide the start of an open transaction.
+    @Test
+    void tornSegmentBelowTheLogStartBlocksNoRead() throws IOException {
+        log.highWatermark(40);
+        log.deleteRecordsBefore(10);
+        AllCheckpoints.of(node.directories).writeLogStarts();
+        node.kill();
+        Damage.CUT_WITHIN_BATCH.apply(file(0, Kind.LOG));
+
+        log = node.start();
+
+        assertThat(log.repair().committedReadsEnd()).isEqualTo(Long.MAX_VALUE);
+        assertThat(log.tiering().abortedTransactions(10, 40).transactions()).isEmpty();
+        log.maintenance().applyRetention();
+        assertThat(log.isDamaged()).isFalse();
+    }
+
     /// @param isRot whether the file keeps its modification time, as it does if the disk is faulty
     @ParameterizedTest
     @CsvSource({"true,12", "false,32"})
     void noticesWrongDigitInLogStartCheckpoint(boolean isRot, long expected) throws IOException {
         log.highWatermark(40);
         log.deleteRecordsBefore(12);
-        node.directories.checkpoints().writeLogStarts();
+        AllCheckpoints.of(node.directories).writeLogStarts();
         node.kill();
         Path checkpoint = path.resolve("log-start-offset-checkpoint");
         Instant modified = Files.getLastModifiedTime(checkpoint).toInstant();

@@ -12,6 +12,7 @@ import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.CleanShutdownMarker;
 import dev.odradek.log.checkpoint.MetaProperties;
+import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
@@ -32,6 +33,9 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests a node with two log directories, one of which fails.
 final class DirectoryFailureTest {
@@ -196,10 +200,11 @@ final class DirectoryFailureTest {
         append(logIn(directories, 1, B_ID), "b");
         disk.fail(DiskCall.RENAME, in(A), 1, DiskError.INPUT_OUTPUT);
 
-        assertThatThrownBy(directories.checkpoints()::writeRecoveryPoints)
+        assertThatThrownBy(AllCheckpoints.of(directories)::writeRecoveryPoints)
                 .isInstanceOf(LogFailureException.class);
 
         assertThat(failures).containsExactly("/a");
+        AllCheckpoints.of(directories).writeRecoveryPoints();
         assertThat(disk.mount().exists(B.resolve("recovery-point-offset-checkpoint"))).isTrue();
     }
 
@@ -294,6 +299,67 @@ final class DirectoryFailureTest {
         assertThat(second.all())
                 .extracting(PartitionLog::topicPartition)
                 .containsExactly(partition(2));
+    }
+
+    /// Leaves a record in each directory, and makes the next write of a checkpoint fail.
+    ///
+    /// @param offset what the checkpoint has for the log, which ends at 1
+    private void crashWithUnwritableCheckpoint(
+            OffsetCheckpoint checkpoint, long offset, DiskError error, Path... directories)
+            throws IOException {
+        LogDirectories first = open();
+        append(logIn(first, 0, A_ID), "a");
+        append(logIn(first, 1, B_ID), "b");
+        first.abandon();
+        for (Path each : directories) {
+            // The entry of a deleted log makes the startup rewrite the file.
+            checkpoint.write(
+                    disk.mount(),
+                    each,
+                    Map.of(partition(each.equals(A) ? 0 : 1), offset, partition(9), 0L));
+            disk.fail(
+                    DiskCall.WRITE,
+                    in(each).and(path -> path.toString().contains(checkpoint.fileName())),
+                    1,
+                    error);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RECOVERY_POINT", "HIGH_WATERMARK"})
+    void fullDirectoryStartsOnlineIfItsCheckpointIsOnlyBehind(OffsetCheckpoint checkpoint)
+            throws IOException {
+        crashWithUnwritableCheckpoint(checkpoint, 0, DiskError.NO_SPACE, A, B);
+
+        assertThat(open().all()).hasSize(2);
+        assertThat(failures).isEmpty();
+        assertThat(checkpoint.read(disk.mount(), A)).containsKey(partition(9));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RECOVERY_POINT,5,NO_SPACE",
+        "HIGH_WATERMARK,5,NO_SPACE",
+        "HIGH_WATERMARK,0,INPUT_OUTPUT"
+    })
+    void checkpointThatCannotStayTakesOnlyItsDirectoryOffline(
+            OffsetCheckpoint checkpoint, long offset, DiskError error) throws IOException {
+        crashWithUnwritableCheckpoint(checkpoint, offset, error, A);
+
+        assertThat(open().all())
+                .extracting(PartitionLog::topicPartition)
+                .containsExactly(partition(1));
+        assertThat(offline).extracting(OfflineDirectory::id).containsExactly(A_ID);
+    }
+
+    @Test
+    void startupFailsIfNoDirectoryCanLowerItsCheckpoint() throws IOException {
+        crashWithUnwritableCheckpoint(OffsetCheckpoint.HIGH_WATERMARK, 5, DiskError.NO_SPACE, A, B);
+
+        assertThatThrownBy(this::open)
+                .isInstanceOf(LogDirectoryException.class)
+                .hasMessageContainingAll("/b", "checkpoints", "Grow the file system");
+        assertThat(open().all()).extracting(PartitionLog::logEndOffset).containsExactly(1L, 1L);
     }
 
     @Test

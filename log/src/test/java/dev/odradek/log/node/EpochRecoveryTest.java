@@ -49,7 +49,7 @@ final class EpochRecoveryTest {
         log.highWatermark(EPOCHS.length);
         log.deleteRecordsBefore(4);
         log.maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
         batchBytes = node.mount.sizeBytes(SEGMENT) / EPOCHS.length;
         node.disk.cutPower();
     }

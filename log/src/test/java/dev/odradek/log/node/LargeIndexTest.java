@@ -192,7 +192,7 @@ final class LargeIndexTest {
                     case 1 -> log.roll();
                     case 2 -> {
                         log.maintenance().flush();
-                        node.directories.checkpoints().writeRecoveryPoints();
+                        AllCheckpoints.of(node.directories).writeRecoveryPoints();
                     }
                     case 3 -> {
                         node.disk.kill();

@@ -281,9 +281,9 @@ final class LogDirectoriesTest {
         log.appendAsLeader(batch().of("a", "b", "c"), 0, AppendOrigin.CLIENT);
         log.highWatermark(2);
         log.deleteRecordsBefore(1);
-        directories.checkpoints().writeHighWatermarks();
-        directories.checkpoints().writeLogStarts();
-        directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(directories).writeHighWatermarks();
+        AllCheckpoints.of(directories).writeLogStarts();
+        AllCheckpoints.of(directories).writeRecoveryPoints();
         directories.abandon();
 
         assertThat(directory.resolve("replication-offset-checkpoint")).hasContent("0\n1\nt 0 2\n");

@@ -184,8 +184,8 @@ final class LogMoveTest {
     @Test
     void moveRemovesLogFromSourceCheckpoints() throws IOException {
         startWith(10);
-        node.directories.checkpoints().writeRecoveryPoints();
-        node.directories.checkpoints().writeHighWatermarks();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeHighWatermarks();
         node.beforeSwap = () -> node.log().deleteRecordsBefore(3);
         node.move(B);
         awaitMove();
@@ -584,7 +584,7 @@ final class LogMoveTest {
             each.start();
             each.append(12);
             each.log().maintenance().flush();
-            each.directories.checkpoints().writeRecoveryPoints();
+            AllCheckpoints.of(each.directories).writeRecoveryPoints();
             List<String> expected = TestNode.values(each.log());
             boolean done = false;
             each.disk.crashIn(nth);

@@ -181,7 +181,7 @@ final class LogSchedule implements DiskSchedule {
             case 44, 45 ->
                     attempt(
                             "checkpoint",
-                            () -> node.directories.checkpoints().writeRecoveryPoints());
+                            () -> AllCheckpoints.of(node.directories).writeRecoveryPoints());
             case 46 -> attempt("checkpoint starts", this::checkpointStarts);
             case 47 -> attempt("checkpoint high watermarks", this::checkpointHighWatermarks);
             case 48 -> attempt("new epoch", this::assignEpoch);
@@ -447,13 +447,13 @@ final class LogSchedule implements DiskSchedule {
     }
 
     private void checkpointStarts() {
-        node.directories.checkpoints().writeLogStarts();
+        AllCheckpoints.of(node.directories).writeLogStarts();
         model.checkpointedStart();
     }
 
     private void checkpointHighWatermarks() {
         model.checkpointsHighWatermark();
-        node.directories.checkpoints().writeHighWatermarks();
+        AllCheckpoints.of(node.directories).writeHighWatermarks();
         model.checkpointedHighWatermark();
     }
 

@@ -328,8 +328,8 @@ final class PowerCutTest {
         append(log, 0, 12);
         log.highWatermark(12);
         log.maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
-        node.directories.checkpoints().writeHighWatermarks();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeHighWatermarks();
         return log;
     }
 
@@ -355,7 +355,7 @@ final class PowerCutTest {
         append(log, 0, 12);
         log.highWatermark(12);
         log.deleteRecordsBefore(10);
-        node.directories.checkpoints().writeLogStarts();
+        AllCheckpoints.of(node.directories).writeLogStarts();
         log.truncateFullyAndStartAt(4);
         append(log, 1, 3);
         log.maintenance().flush();
@@ -375,7 +375,7 @@ final class PowerCutTest {
         log.highWatermark(12);
         log.deleteRecordsBefore(10);
         log.maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
 
         log = afterPowerCut(node);
 
@@ -388,7 +388,7 @@ final class PowerCutTest {
         PartitionLog log = create(node);
         append(log, 0, 12);
         log.maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
         log.truncateTo(2);
 
         log = afterPowerCut(node);
@@ -437,7 +437,7 @@ final class PowerCutTest {
         append(log, 3, 12);
         log.roll();
         log.maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
         var before = log.epochs().entries();
         node.mount.delete(SimulatedNode.PARTITION.resolve("leader-epoch-checkpoint"));
         node.mount.syncDirectory(SimulatedNode.PARTITION);
@@ -456,7 +456,7 @@ final class PowerCutTest {
         log.roll();
         append(log, 3, 2);
         log.maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
         var before = log.epochs().entries();
         log.highWatermark(log.logEndOffset());
         log.deleteRecordsBefore(log.logEndOffset() - 1);
@@ -478,7 +478,7 @@ final class PowerCutTest {
         log.appendAsFollower(batch().offset(3).epoch(4).ofSize(1, 10));
         log.highWatermark(4);
         log.deleteRecordsBefore(1);
-        node.directories.checkpoints().writeLogStarts();
+        AllCheckpoints.of(node.directories).writeLogStarts();
         log.maintenance().flush();
         var epochs = List.of(new EpochEntry(1, 1), new EpochEntry(3, 2), new EpochEntry(4, 3));
         EpochCheckpoint.write(node.mount, SimulatedNode.PARTITION, epochs);

@@ -49,7 +49,7 @@ final class StartupLossesTest {
 
     @Test
     void deletedPartitionIsNoLoss() {
-        node.directories.checkpoints().writeHighWatermarks();
+        AllCheckpoints.of(node.directories).writeHighWatermarks();
         node.directories.delete(MovingNode.ORDERS);
 
         assertThat(killAndOpen()).isEqualTo(EPOCH);
@@ -58,8 +58,8 @@ final class StartupLossesTest {
     @Test
     void partitionDeletedBeforeCleanShutdownIsNoLoss() {
         node.log().maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
-        node.directories.checkpoints().writeHighWatermarks();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeHighWatermarks();
         node.directories.delete(MovingNode.ORDERS);
         node.directories.close(EPOCH);
 
@@ -96,7 +96,7 @@ final class StartupLossesTest {
     void earlierReplicaDoesNotHideMissingDirectory(String suffix, boolean isClean)
             throws IOException {
         node.log().maintenance().flush();
-        node.directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
         if (isClean) {
             node.directories.close(EPOCH);
         }

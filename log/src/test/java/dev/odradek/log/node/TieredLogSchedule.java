@@ -102,7 +102,8 @@ final class TieredLogSchedule implements DiskSchedule {
             case 17, 18, 19, 20 -> attempt("retention", this::applyRetention);
             case 21, 22 -> attempt("restart from remote storage", this::restartFromRemote);
             case 23 -> attempt("raise the log start", this::raiseLogStart);
-            case 24 -> attempt("checkpoint", node.directories.checkpoints()::writeRecoveryPoints);
+            case 24 ->
+                    attempt("checkpoint", AllCheckpoints.of(node.directories)::writeRecoveryPoints);
             case 25 -> attempt("unclean election", this::electUncleanLeader);
             case 26 -> attempt("truncate", () -> truncateTo(boundaryInLog(log.logEndOffset())));
             case 27 -> attempt("lose a snapshot", this::loseSnapshot);

@@ -194,7 +194,7 @@ final class TieredStartTest {
         tiered.log().maintenance().flush();
         tiered.log().deleteRecordsBefore(checkpointed);
         tiered.node.tasks.runDue();
-        tiered.node.directories.checkpoints().writeLogStarts();
+        AllCheckpoints.of(tiered.node.directories).writeLogStarts();
         switch (deletion) {
             case "DeleteRecords" -> tiered.log().deleteRecordsBefore(20);
             case "retention" -> tiered.retention(-1, 1);

@@ -87,7 +87,7 @@ final class UnforcedAppendTest {
     }
 
     private long checkpoint() throws IOException {
-        node.directories.checkpoints().writeRecoveryPoints();
+        AllCheckpoints.of(node.directories).writeRecoveryPoints();
         return OffsetCheckpoint.RECOVERY_POINT
                 .read(node.mount, SimulatedNode.DIRECTORY)
                 .getOrDefault(SimulatedNode.ORDERS, -1L);
