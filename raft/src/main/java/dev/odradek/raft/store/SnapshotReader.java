@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads a file in the format of [SnapshotWriter], one batch at a time. A file without a header or
 /// a footer is rejected.
 public final class SnapshotReader implements Iterator<MetadataBatch>, AutoCloseable {
-    private static final String REMEDY =
-            "delete it if an older snapshot or another controller has the metadata, or restore it";
     private static final int PREFIX_BYTES = Long.BYTES + Integer.BYTES;
 
     private final Path path;
@@ -145,8 +143,8 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
 
     private MetadataFileException malformed(String problem, @Nullable Throwable cause) {
         return cause == null
-                ? new MetadataFileException(path, problem, REMEDY)
-                : new MetadataFileException(path, problem, REMEDY, cause);
+                ? new MetadataFileException(path, problem, MetadataFileException.RESTORE)
+                : new MetadataFileException(path, problem, MetadataFileException.RESTORE, cause);
     }
 
     @Override
