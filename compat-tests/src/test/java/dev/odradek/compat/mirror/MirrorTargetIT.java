@@ -2,7 +2,6 @@ package dev.odradek.compat.mirror;
 
 import static dev.odradek.compat.mirror.Operator.COPY;
 import static dev.odradek.compat.mirror.Operator.LOST;
-import static dev.odradek.compat.mirror.Operator.SWITCH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -86,7 +85,7 @@ class MirrorTargetIT {
                     start -> start == middle + 1);
             node.stop().start(Kind.ODRADEK);
             abortAndCommit(producer);
-            operator.follow(SWITCH);
+            operator.switchClients();
 
             assertThat(write(target)).isEqualTo(write(source.bootstrap()));
             awaitTiered(copies);
@@ -126,7 +125,7 @@ class MirrorTargetIT {
 
             copies.moveLeadersFrom(TOPIC, 2);
             awaitCopy(operator, target);
-            operator.follow(SWITCH);
+            operator.switchClients();
             assertThat(write(target)).isEqualTo(write(source.bootstrap()));
             assertThat(records(target)).isEqualTo(records(source.bootstrap()));
         }

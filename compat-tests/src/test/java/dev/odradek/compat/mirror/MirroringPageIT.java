@@ -105,7 +105,7 @@ class MirroringPageIT {
             load.advance();
             Contents original = load.finish();
 
-            operator.follow(SWITCH);
+            operator.switchClients();
 
             load.assertSameBounds(target.bootstrap());
             source.kill();

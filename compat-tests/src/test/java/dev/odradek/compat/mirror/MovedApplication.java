@@ -53,7 +53,7 @@ public final class MovedApplication {
             }
             before.write(THIRD, THIRD);
 
-            operator.follow(Operator.SWITCH);
+            operator.switchClients();
             source.kill();
 
             NumberedTopic after = input(target, RECORDS);

@@ -52,6 +52,12 @@ final class Operator implements AutoCloseable {
         }
     }
 
+    /// Fails if the copier has exited by itself, which the guide's `kill` would not reveal.
+    void switchClients() {
+        machine.succeeds("kill -0 \"$(cat mirror.pid)\"");
+        follow(SWITCH);
+    }
+
     /// Fails if the copier has exited by itself.
     void killAndRestartCopier() {
         machine.succeeds("kill -9 \"$(cat mirror.pid)\"; cat mirror.log >> killed.log");
