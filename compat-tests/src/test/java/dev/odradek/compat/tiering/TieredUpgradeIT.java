@@ -3,7 +3,9 @@ package dev.odradek.compat.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Registry;
 import dev.odradek.compat.store.S3Proxy;
@@ -16,15 +18,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Upgrades a loaded cluster from the last release, and goes back, while segments are tiered, the
-/// balancer moves replicas, and schemas are registered. The property names the directory in which
+/// Upgrades a loaded cluster from a release, and goes back, while segments are tiered, the balancer
+/// moves replicas, and schemas are registered. The property names the directory in which
 /// `.ci/released` has built it.
 @EnabledIfSystemProperty(named = "odradek.released", matches = ".+")
 class TieredUpgradeIT {
-    private static final String RELEASE = "9a2e8aa0";
     private static final int PARTITIONS = 12;
 
     /// Bytes per second at which the moves outlast all restarts.
@@ -32,46 +34,61 @@ class TieredUpgradeIT {
 
     private static final long FAST = 16 << 20;
 
-    private final RegisteredSchemas schemas = new RegisteredSchemas();
+    @Test
+    void recordsAndSchemasSurviveAnUpgradeAndTheWayBack() throws InterruptedException {
+        var schemas = new RegisteredSchemas();
+        upgradeAndGoBack("9a2e8aa0", Registry.ENABLED, schemas::addAndVerify)
+                .row("schemas", schemas.count())
+                .print();
+    }
 
     @Test
-    void recordsSurviveAnUpgradeAndTheWayBack() throws InterruptedException {
-        Path released = Home.released(RELEASE);
-        try (var store = S3Proxy.start("tiered-upgrade-store");
+    void recordsSurviveAnUpgradeFromTheFirstReleaseWithTiering() throws InterruptedException {
+        upgradeAndGoBack("f928a4b0", Map.of(), _ -> {}).print();
+    }
+
+    /// @param check receives the running nodes before, during and after each rolling restart
+    private static Figures upgradeAndGoBack(
+            String release, Map<String, String> features, Consumer<List<Member>> check)
+            throws InterruptedException {
+        Path released = Home.released(release);
+        try (var store = S3Proxy.start("tiered-upgrade-store-" + release);
                 var cluster =
                         TieredCluster.start(
-                                "tiered-upgrade",
+                                "tiered-upgrade-" + release,
                                 store,
                                 store.settings(),
                                 released,
-                                TieredUpgradeIT::settings,
+                                id -> settings(id, features),
                                 Kind.ODRADEK);
                 var admin = new ClusterAdmin(cluster.bootstrap())) {
-            Bulk up = replaceDuringMoves(cluster, admin, Home.checkout(), "skewed-up");
+            Bulk up = replaceDuringMoves(cluster, admin, Home.checkout(), "skewed-up", check);
             cluster.traffic().checkReadableFromStart();
-            Bulk back = replaceDuringMoves(cluster, admin, released, "skewed-back");
+            Bulk back = replaceDuringMoves(cluster, admin, released, "skewed-back", check);
 
             for (Bulk each : List.of(up, back)) {
                 assertThat(BulkCheck.verify(cluster.bootstrap(), each)).isEqualTo(each.records());
             }
-            cluster.finish(RELEASE + " to this build and back")
-                    .row("schemas", schemas.count())
-                    .print();
+            return cluster.finish(release + " to this build and back");
         }
     }
 
-    private static Map<String, String> settings(int id) {
-        var settings = new HashMap<>(Registry.ENABLED);
+    private static Map<String, String> settings(int id, Map<String, String> features) {
+        var settings = new HashMap<>(features);
         settings.put("broker.rack", id == 3 ? "b" : "a");
         return settings;
     }
 
     /// Fills a topic in one rack, and replaces all nodes while the balancer spreads it over both.
     /// Moves for evenness would start only after five minutes.
-    private Bulk replaceDuringMoves(
-            TieredCluster cluster, ClusterAdmin admin, Path home, String topic) {
+    private static Bulk replaceDuringMoves(
+            TieredCluster cluster,
+            ClusterAdmin admin,
+            Path home,
+            String topic,
+            Consumer<List<Member>> check) {
         var bulk = new Bulk(topic, PARTITIONS, 6_000, 10_000, 0);
-        schemas.addAndVerify(cluster.members());
+        check.accept(cluster.members());
         admin.enableBalancer("advise", SLOW);
         admin.create(topic, PARTITIONS, List.of(List.of(1, 2), List.of(2, 1)));
         new Topics(cluster.bootstrap()).awaitInSync(topic, Duration.ofMinutes(1));
@@ -80,7 +97,7 @@ class TieredUpgradeIT {
         awaitMove(admin);
 
         cluster.replaceAll(stopped -> {
-            schemas.addAndVerify(
+            check.accept(
                     cluster.members().stream().filter(each -> each.id() != stopped.id()).toList());
             stopped.node().odradekHome(home);
         });
@@ -91,7 +108,7 @@ class TieredUpgradeIT {
                 admin.awaitPlacement(
                         topic + " to span both racks",
                         _ -> admin.sizes(3, topic).size() == PARTITIONS);
-        schemas.addAndVerify(cluster.members());
+        check.accept(cluster.members());
         return bulk;
     }
 
