@@ -43,7 +43,7 @@ final class TieredStartTest {
     }
 
     @Test
-    void failedStartupAfterLosingBothCheckpointsDoesNotAdvanceTheLogStart() throws IOException {
+    void fullDiskAfterLosingBothCheckpointsDoesNotAdvanceTheLogStart() throws IOException {
         tiered.appendSegments(3);
         tiered.tier(9);
         tiered.node.disk.kill();
@@ -61,7 +61,9 @@ final class TieredStartTest {
                 1,
                 DiskError.NO_SPACE);
 
-        assertThatThrownBy(tiered.node::open).isInstanceOf(LogFailureException.class);
+        tiered.node.open();
+        tiered.node.tasks.runDue();
+        assertThat(tiered.node.directories.isOffline(MovingNode.A)).isTrue();
         tiered.node.disk.kill();
         tiered.start();
 
