@@ -23,7 +23,7 @@ export async function showProblems(page, driver) {
   await clickLink('Runbook')
   await page.locator('h2:focus', { hasText: 'Replace a damaged replica' }).waitFor()
   await driver.checkAll('runbook')
-  await clickLink('gives up those records')
+  await clickLink('give up those records')
   await page.locator('h3:focus', { hasText: 'When no copy is intact' }).waitFor()
   await driver.goto('#/manual/operating/absent')
   await expectText('did not return the page')
