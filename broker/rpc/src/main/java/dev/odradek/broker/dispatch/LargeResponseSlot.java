@@ -11,14 +11,21 @@ final class LargeResponseSlot implements ResponseSlot {
     private final TaskQueue loop;
     private final BuildQueue.Turn turn;
     private final Consumer<Runnable> encoder;
+    private final long hugeBytes;
 
     /// @param encoder runs a task on a thread that may spend a long time on it
+    /// @param hugeBytes a larger response keeps its turn until it is written
     LargeResponseSlot(
-            ResponseSlot slot, TaskQueue loop, BuildQueue.Turn turn, Consumer<Runnable> encoder) {
+            ResponseSlot slot,
+            TaskQueue loop,
+            BuildQueue.Turn turn,
+            Consumer<Runnable> encoder,
+            long hugeBytes) {
         this.slot = slot;
         this.loop = loop;
         this.turn = turn;
         this.encoder = encoder;
+        this.hugeBytes = hugeBytes;
     }
 
     long workNanos() {
@@ -39,8 +46,7 @@ final class LargeResponseSlot implements ResponseSlot {
     public void respond(OutgoingResponse response) {
         encoder.accept(() -> {
             if (response.encodeAhead(LargeResponses.BYTES_MAX)) {
-                slot.respond(response);
-                finish();
+                deliver(response);
             } else {
                 close(
                         CloseReason.MEMORY,
@@ -48,6 +54,22 @@ final class LargeResponseSlot implements ResponseSlot {
                                 .formatted(
                                         response.body().getClass().getSimpleName(),
                                         LargeResponses.BYTES_MAX));
+            }
+        });
+    }
+
+    private void deliver(OutgoingResponse response) {
+        if (response.sizeBytes() <= hugeBytes) {
+            slot.respond(response);
+            finish();
+            return;
+        }
+        response.onWritten(turn::end);
+        slot.respond(response);
+        // A local call or a closed connection leaves the task in place.
+        afterDelivery(() -> {
+            if (response.takeOnWritten() != null) {
+                turn.end();
             }
         });
     }
@@ -64,9 +86,13 @@ final class LargeResponseSlot implements ResponseSlot {
         finish();
     }
 
-    /// Ends the build in an event loop task, which runs after the task that delivers the response.
     private void finish() {
-        if (!loop.tryExecute(turn::end)) {
+        afterDelivery(turn::end);
+    }
+
+    /// Runs a task on the event loop, after the one that delivers the response.
+    private void afterDelivery(Runnable task) {
+        if (!loop.tryExecute(task)) {
             turn.end();
         }
     }

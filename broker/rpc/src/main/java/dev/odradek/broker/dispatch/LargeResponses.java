@@ -29,12 +29,16 @@ public final class LargeResponses implements AutoCloseable {
     /// A consumer names one key, and must never wait for the request of a tool that names all.
     static final int KEYS_AT_ONCE_MAX = 8;
 
-    /// A collection that takes longer is waiting for a stalled disk, and lets the next begin.
+    /// A collection that takes longer is waiting for a stalled disk or client, and lets the next
+    /// begin.
     private static final long COLLECTION_MS_MAX = 10_000;
 
     /// The limit for one encoded response, whose buffer exists twice while it grows.
     static final int BYTES_MAX =
             Math.clamp(Runtime.getRuntime().maxMemory() / 6, 0, Integer.MAX_VALUE);
+
+    /// A half full heap has no room to build such a response while another waits for its client.
+    static final long HUGE_BYTES = Runtime.getRuntime().maxMemory() / 32;
 
     private final WorkerPool workers;
     private final Clock clock;

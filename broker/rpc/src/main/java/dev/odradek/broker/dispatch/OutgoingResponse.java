@@ -26,6 +26,7 @@ public final class OutgoingResponse {
     private final @Nullable OutgoingResponse wrapped;
 
     private @Nullable List<FramePart> encodedAhead;
+    private @Nullable Runnable onWritten;
 
     // Set when the response is encoded.
     private int sizeBytes;
@@ -120,6 +121,18 @@ public final class OutgoingResponse {
             // encode() tries again, and its caller reports the failure.
         }
         return true;
+    }
+
+    /// Offers a task to the connection, which runs it once it no longer holds the encoded bytes.
+    void onWritten(Runnable task) {
+        onWritten = task;
+    }
+
+    /// Removes and returns the task of [#onWritten], which the caller must then run.
+    public @Nullable Runnable takeOnWritten() {
+        Runnable task = onWritten;
+        onWritten = null;
+        return task;
     }
 
     private List<FramePart> encodeTo(ByteBuf buffer) {

@@ -85,7 +85,11 @@ final class SingleUseResponder<R extends Message> implements Responder<R>, Frame
                             turn ->
                                     runLarge(
                                             new LargeResponseSlot(
-                                                    slot, context.loop(), turn, Runnable::run),
+                                                    slot,
+                                                    context.loop(),
+                                                    turn,
+                                                    Runnable::run,
+                                                    Long.MAX_VALUE),
                                             work)));
         }
     }
@@ -105,7 +109,11 @@ final class SingleUseResponder<R extends Message> implements Responder<R>, Frame
                         turn ->
                                 runLarge(
                                         new LargeResponseSlot(
-                                                slot, context.loop(), turn, large::execute),
+                                                slot,
+                                                context.loop(),
+                                                turn,
+                                                large::execute,
+                                                LargeResponses.HUGE_BYTES),
                                         () -> work.accept(keys.stream().distinct().toList()))));
     }
 

@@ -87,6 +87,9 @@ public final class ResponseStream implements ResponseQueue {
                 throw e;
             }
             added += parts.size();
+            if (response.takeOnWritten() instanceof Runnable task) {
+                window.whenQueueEmpty(task);
+            }
         }
     }
 

@@ -47,7 +47,8 @@ public final class SendWindow {
     /// be in the channel.
     private long dequeuedBytes;
 
-    private List<Runnable> parked = List.of();
+    private boolean hasParked;
+    private List<Runnable> onEmpty = List.of();
 
     public SendWindow(ResponseBudget budget) {
         this.budget = budget;
@@ -83,14 +84,12 @@ public final class SendWindow {
                     "responses that clients have not read occupy %d bytes of the heap"
                             .formatted(budget.parked().usedBytes()));
         }
-        if (parked.isEmpty()) {
-            parked = new ArrayList<>();
-        }
+        hasParked = true;
         var copies = new ArrayList<FramePart>(parts.size());
         for (FramePart part : parts) {
             if (part instanceof FramePart.Bytes(ByteBuf bytes)) {
                 ParkedResponses.Copy copy = budget.parked().park(bytes);
-                parked.add(copy.onRelease());
+                whenQueueEmpty(copy.onRelease());
                 copies.add(new FramePart.Bytes(copy.bytes()));
             } else {
                 copies.add(part);
@@ -107,7 +106,15 @@ public final class SendWindow {
     /// Whether the connection has responses on the heap while the total of such responses is above
     /// its limit.
     boolean holdsScarceMemory() {
-        return !parked.isEmpty() && budget.parked().isAboveLimit();
+        return hasParked && budget.parked().isAboveLimit();
+    }
+
+    /// Runs a task once the queued responses have been written or discarded.
+    void whenQueueEmpty(Runnable task) {
+        if (onEmpty.isEmpty()) {
+            onEmpty = new ArrayList<>();
+        }
+        onEmpty.add(task);
     }
 
     /// Called when all queued responses have been written to the channel.
@@ -115,9 +122,10 @@ public final class SendWindow {
         freeQueuedBytes = 0;
         dequeuedBytes += queuedBytes;
         queuedBytes = 0;
-        if (!parked.isEmpty()) {
-            parked.forEach(Runnable::run);
-            parked = List.of();
+        hasParked = false;
+        if (!onEmpty.isEmpty()) {
+            onEmpty.forEach(Runnable::run);
+            onEmpty = List.of();
         }
     }
 
