@@ -147,6 +147,9 @@ class KubernetesPageIT {
 
     private void addsBrokerWithoutRestarts() {
         String pods = podIds();
+        // The volumes share the disk of this machine, which may be nearly full.
+        kubernetes.output(
+                "client kafka-configs --bootstrap-server odradek:9092 --entity-type brokers --entity-default --alter --add-config odradek.balancer.disk.percent=100");
         follow(SCALE);
 
         assertThat(podIds()).startsWith(pods).hasLineCount(4);

@@ -16,6 +16,9 @@ class BalancingPageIT {
     private static final String DRAIN = "Drain a broker";
     private static final String OFFSETS = "__consumer_offsets";
 
+    /// The nodes share the disk of this machine, which may be nearly full.
+    private static final String WHOLE_DISK = "odradek.balancer.disk.percent=100";
+
     @Test
     void fillsABrokerFromAnExportedPlanAndDrainsIt() throws Exception {
         Page page =
@@ -24,7 +27,8 @@ class BalancingPageIT {
         assertThat(page.headings()).containsExactly(PREVIEW, TURN_ON, DRAIN);
         try (var cluster = new PageCluster("balancing-page")) {
             // The first node that starts gets the port, and any node serves the routes.
-            cluster.setUp("odradek.http.port=" + cluster.port("kafka-1:9404"), "");
+            String http = "odradek.http.port=" + cluster.port("kafka-1:9404");
+            cluster.setUp(http + "\n" + WHOLE_DISK, "");
             RoundTrip.check(cluster.bootstrap(), "orders", List.of("before"));
             PackagedMachine broker = addBroker(cluster);
 
