@@ -72,7 +72,7 @@ final class Hysteresis {
         report(
                 goal,
                 outcome.imbalance(),
-                "No further move improves this: partitions are too large, excluded or moved within the past hour, or racks, full disks or brokers that do not pace copies prevent it.");
+                "No further move improves this: partitions are too large, excluded or moved within the past hour, or racks, disks near odradek.balancer.disk.percent or brokers that do not pace copies prevent it.");
         // Partitions that are catching up or resting will be able to move again.
         boolean areAnyBusy =
                 !draft.cluster.impaired.isEmpty() || !input.memory().movedMs().isEmpty();
