@@ -64,6 +64,10 @@ public final class CutSurvey {
         this.mayBeCompacted = isCompacted;
     }
 
+    CrashWindow window() {
+        return window;
+    }
+
     /// Returns a visitor that takes the evidence from a segment before the window.
     ///
     /// @param readsEpochs whether the scan continues from there to the end of the log

@@ -14,7 +14,6 @@ import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.segment.SegmentRecovery;
 import dev.odradek.log.verify.SegmentExtent;
-import dev.odradek.log.verify.SegmentVisitor;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.nio.file.NoSuchFileException;
@@ -172,14 +171,9 @@ public final class LogRecovery {
                 }
                 long nextBaseOffset = later.getFirst().baseOffset();
                 if (nextBaseOffset <= untrustedOffset) {
-                    openTrusted(indexer, survey, window, segment, nextBaseOffset, indexProblem);
+                    openTrusted(indexer, survey, segment, nextBaseOffset, indexProblem);
                 } else if (check.keepsDamage() && !window.contains(nextBaseOffset)) {
-                    rebuild(
-                            indexer,
-                            window,
-                            segment,
-                            nextBaseOffset,
-                            survey.observerOf(segment.baseOffset(), true));
+                    rebuild(indexer, survey, segment, nextBaseOffset, true);
                 } else {
                     isCut = recover(indexer, survey, segment, later);
                 }
@@ -274,19 +268,13 @@ public final class LogRecovery {
     private void openTrusted(
             SegmentIndexer indexer,
             CutSurvey survey,
-            CrashWindow window,
             Segment segment,
             long nextBaseOffset,
             @Nullable String indexProblem)
             throws IOException {
         if (indexProblem != null) {
             logRebuild(segment, indexProblem);
-            rebuild(
-                    indexer,
-                    window,
-                    segment,
-                    nextBaseOffset,
-                    survey.observerOf(segment.baseOffset(), false));
+            rebuild(indexer, survey, segment, nextBaseOffset, false);
             segment.indexes().write();
         }
         if (request.trust() == Trust.PAGE_CACHE && nextBaseOffset > request.recoveryPoint()) {
@@ -342,14 +330,16 @@ public final class LogRecovery {
     }
 
     /// Rebuilds the indexes of a flushed, closed segment around any damage.
+    ///
+    /// @param readsEpochs whether the scan continues from there to the end of the log
     private void rebuild(
             SegmentIndexer indexer,
-            CrashWindow window,
+            CutSurvey survey,
             Segment segment,
             long nextBaseOffset,
-            SegmentVisitor observer)
+            boolean readsEpochs)
             throws IOException {
-        lost.markIfShortened(segment, nextBaseOffset, window);
+        lost.markIfShortened(segment, nextBaseOffset, survey.window());
         boolean hasAbortIndex = lost.hasAbortIndex(segment);
         // The snapshot after the segment also covers the batches that the damage has destroyed.
         List<Long> laterSnapshots = producers.snapshots().setAsideFrom(nextBaseOffset);
@@ -358,7 +348,7 @@ public final class LogRecovery {
         indexer.indexAroundDamage(
                 segment,
                 nextBaseOffset,
-                observer,
+                survey.observerOf(segment.baseOffset(), readsEpochs),
                 () ->
                         !laterSnapshots.isEmpty()
                                 && (hasAbortIndex || !producers.hasOpenTransactions()));
