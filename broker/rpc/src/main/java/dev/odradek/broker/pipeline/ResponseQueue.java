@@ -30,7 +30,7 @@ public interface ResponseQueue {
     /// Whether everything that was added has been written.
     boolean isEmpty();
 
-    /// Runs `task` once everything that was added has been written.
+    /// Runs `task` once everything that was added has been written. It may also run on [#close].
     void whenWritten(Runnable task);
 
     /// Releases everything, after the connection has closed.

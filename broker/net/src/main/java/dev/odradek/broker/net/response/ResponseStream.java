@@ -46,7 +46,6 @@ public final class ResponseStream implements ResponseQueue {
     private @Nullable FileRangeSender range;
     // The sender of the first waiting part, if that part has pooled records and is being sent.
     private @Nullable PooledSender pooled;
-    private @Nullable Runnable onAllWritten;
     private boolean loading;
     private boolean awaitsDrain;
     private boolean closed;
@@ -88,7 +87,7 @@ public final class ResponseStream implements ResponseQueue {
             }
             added += parts.size();
             if (response.takeOnWritten() instanceof Runnable task) {
-                window.whenQueueEmpty(task);
+                whenWritten(task);
             }
         }
     }
@@ -111,7 +110,7 @@ public final class ResponseStream implements ResponseQueue {
 
     @Override
     public void whenWritten(Runnable task) {
-        onAllWritten = task;
+        window.whenQueueEmpty(task);
     }
 
     @Override
@@ -154,11 +153,6 @@ public final class ResponseStream implements ResponseQueue {
         }
         if (isEmpty()) {
             window.onQueueEmpty();
-            Runnable task = onAllWritten;
-            onAllWritten = null;
-            if (task != null) {
-                task.run();
-            }
         }
     }
 

@@ -124,8 +124,10 @@ public final class SendWindow {
         queuedBytes = 0;
         hasParked = false;
         if (!onEmpty.isEmpty()) {
-            onEmpty.forEach(Runnable::run);
+            // A task may close the connection, which calls this method again.
+            List<Runnable> tasks = onEmpty;
             onEmpty = List.of();
+            tasks.forEach(Runnable::run);
         }
     }
 
