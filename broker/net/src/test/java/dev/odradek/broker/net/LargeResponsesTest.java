@@ -122,7 +122,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void nextCollectionWaitsUntilHugeResponseIsGone() throws IOException {
+    void nextCollectionWaitsForHugeResponse() throws IOException {
         int entries = (int) (Runtime.getRuntime().maxMemory() / 30 / LONG_NAME.length());
         RawClient slow = node.slowClient();
         send(slow, COLLECTS, entries);

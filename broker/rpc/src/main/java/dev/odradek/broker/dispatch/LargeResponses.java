@@ -37,7 +37,10 @@ public final class LargeResponses implements AutoCloseable {
     static final int BYTES_MAX =
             Math.clamp(Runtime.getRuntime().maxMemory() / 6, 0, Integer.MAX_VALUE);
 
-    /// A half full heap has no room to build such a response while another waits for its client.
+    /// A larger collection keeps its turn until it is written. A response takes several times its
+    /// encoded size while it is built, so a few of them and their slow clients can fill the heap.
+    ///
+    /// Builds never wait for a client: they share one queue with Metadata, which all clients need.
     static final long HUGE_BYTES = Runtime.getRuntime().maxMemory() / 32;
 
     private final WorkerPool workers;

@@ -47,6 +47,39 @@ class BuildQueueTest {
     }
 
     @Test
+    void hugeResponseKeepsItsTurnUntilItIsWritten() {
+        var onWritten = new ArrayList<Runnable>();
+        respondBeforeAnotherBuild(
+                new RecordingSlot() {
+                    @Override
+                    public void respond(OutgoingResponse response) {
+                        onWritten.add(response.takeOnWritten());
+                    }
+                });
+        assertThat(startedAfter(1)).isOne();
+
+        onWritten.getFirst().run();
+        assertThat(startedAfter(1)).isEqualTo(2);
+    }
+
+    @Test
+    void hugeResponseThatNoConnectionTakesEndsItsTurn() {
+        respondBeforeAnotherBuild(new RecordingSlot());
+        assertThat(startedAfter(1)).isEqualTo(2);
+    }
+
+    private void respondBeforeAnotherBuild(ResponseSlot slot) {
+        var queue = new BuildQueue(tasks.pool("builds", 1), () -> 1, 100, clock);
+        queue.submit(1, started::add);
+        queue.submit(1, started::add);
+        assertThat(startedAfter(1)).isOne();
+        var body = new MetadataResponse().clusterId("x".repeat(2_000));
+        new LargeResponseSlot(
+                        slot, tasks.queue("loop", 10), started.getFirst(), Runnable::run, 1_000)
+                .respond(new OutgoingResponse(1, (short) 1, (short) 12, body));
+    }
+
+    @Test
     void encodingStopsAtItsLimit() {
         var body = new MetadataResponse().clusterId("x".repeat(2_000));
 

@@ -13,7 +13,6 @@ import dev.odradek.wire.message.ListGroupsResponse;
 import dev.odradek.wire.message.RequestHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -41,27 +40,6 @@ class RequestDispatcherTest {
     }
 
     /// Records how a request is completed.
-    private static final class RecordingSlot implements ResponseSlot {
-        final List<OutgoingResponse> responses = new ArrayList<>();
-        final List<CloseReason> closed = new ArrayList<>();
-
-        @Override
-        public void releaseFrame() {}
-
-        @Override
-        public void respond(OutgoingResponse response) {
-            responses.add(response);
-        }
-
-        @Override
-        public void completeWithoutResponse() {}
-
-        @Override
-        public void close(CloseReason reason, String detail) {
-            closed.add(reason);
-        }
-    }
-
     private final RecordingSlot slot = new RecordingSlot();
 
     private void dispatch(Error thrown) {
