@@ -91,6 +91,11 @@ final class LogModel {
         return cleanedTo;
     }
 
+    /// The model learns the result of a cleaning by reading the log, so not below its start offset.
+    boolean mayBeCleanedUnseen(long offset) {
+        return offset < Math.min(startReached(), cleanedTo);
+    }
+
     List<ModelBatch> history() {
         return current.history;
     }
@@ -425,7 +430,7 @@ final class LogModel {
         // A truncation into an offset gap leaves a log end offset that no batch reflects.
         long last = 0;
         for (ModelBatch batch : version.batches) {
-            boolean mayBeCleaned = batch.nextOffset() <= Math.min(startReached(), cleanedTo);
+            boolean mayBeCleaned = mayBeCleanedUnseen(batch.lastOffset());
             last = batch.baseOffset() < safe && !mayBeCleaned ? batch.nextOffset() : last;
         }
         return Math.min(safe, last);

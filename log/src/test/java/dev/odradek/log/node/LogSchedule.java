@@ -839,14 +839,18 @@ final class LogSchedule implements DiskSchedule {
     private boolean isForgotten(ModelBatch last) {
         return Exemption.PRODUCER_CLEANED_AND_TRUNCATED.appliesIf(
                 model.areProducersForgotten()
-                        && model.batches().stream()
-                                .noneMatch(each -> each.lastOffset() == last.lastOffset()));
+                        && (model.mayBeCleanedUnseen(last.lastOffset())
+                                || model.batches().stream()
+                                        .noneMatch(
+                                                each -> each.lastOffset() == last.lastOffset())));
     }
 
     private boolean isForgotten(
             ModelProducers.Producer producer, Map<Long, ModelProducers.Producer> left) {
         return Exemption.PRODUCER_CLEANED_AND_TRUNCATED.appliesIf(
-                model.areProducersForgotten() && !lastBatchRemains(producer, left));
+                model.areProducersForgotten()
+                        && (model.mayBeCleanedUnseen(producer.lastOffset)
+                                || !lastBatchRemains(producer, left)));
     }
 
     /// Whether the producer's last batch remains in the log, possibly as an empty batch.
