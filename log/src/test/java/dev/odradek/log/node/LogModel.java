@@ -34,6 +34,9 @@ final class LogModel {
         boolean duringCall;
         // The log end offset before that truncation. A compacted log may end after its last batch.
         long endBeforeTruncation;
+        // What was known about cleaning then, which a full truncation resets.
+        long cleanedTo;
+        boolean producersForgotten;
 
         Version(
                 List<ModelBatch> batches,
@@ -194,6 +197,8 @@ final class LogModel {
         left.divergesAt = divergesAt;
         left.duringCall = true;
         left.endBeforeTruncation = end;
+        left.cleanedTo = cleanedTo;
+        left.producersForgotten = producersForgotten;
         earlier.add(left);
         current.durableOffset = Math.min(current.durableOffset, divergesAt);
         current.writtenOffset = Math.min(current.writtenOffset, divergesAt);
@@ -336,6 +341,8 @@ final class LogModel {
             throw new ViolationException(broken, "the recovered log %s", problem);
         }
         checkRecoveredOffsets(offsets);
+        cleanedTo = Math.max(cleanedTo, matched.cleanedTo);
+        producersForgotten |= matched.producersForgotten;
         long foundEnd = offsets.logEndOffset();
         long foundStart = offsets.logStartOffset();
         long high = offsets.highWatermark();
