@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /// Runs the scripts whose class paths include the jars of Connect or of an older Kafka release.
 @Tag("long")
@@ -51,10 +52,11 @@ class CompanionScriptsIT {
              "numThreads": 1, "action": "CONNECT"}
             """;
 
-    private final Node node = Node.create("companion-scripts", Map.of());
+    private Node node;
 
     @BeforeEach
-    void startNode() {
+    void startNode(TestInfo test) {
+        node = Node.create(test.getTestMethod().orElseThrow().getName(), Map.of());
         node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
     }
 
@@ -73,6 +75,10 @@ class CompanionScriptsIT {
                         .replaceAll("(bootstrap.servers = ).*", "$1" + node.bootstrap())
                         .replace("A->B.topics = .*", "A->B.topics = orders")
                         .replace("B->A.enabled = true", "B->A.enabled = false");
+        // By default, three scans of the class path take most of the time.
+        for (String scope : List.of("", "A.", "B.")) {
+            sample += "\n" + scope + "plugin.discovery = service_load";
+        }
 
         try (Child _ = start("connect-mirror-maker.sh", write(sample))) {
             original.copiedTo("A.orders").checkCommitted();
