@@ -39,7 +39,6 @@ class RequestDispatcherTest {
         }
     }
 
-    /// Records how a request is completed.
     private final RecordingSlot slot = new RecordingSlot();
 
     private void dispatch(Error thrown) {
