@@ -27,8 +27,7 @@ public enum Exemption {
 
     PRODUCER_CLEANED_AND_TRUNCATED(
             "PRODUCERS_MATCH",
-            "A producer whose last batch, or the first of its transaction, was cleaned away before a truncation,"
-                    + " or lies below the log start offset and may have been",
+            "A producer whose last batch, or the first of its transaction, was cleaned away before a truncation",
             "No batch is left to rebuild its state from"),
 
     DAMAGE_LIKE_COMPACTION(

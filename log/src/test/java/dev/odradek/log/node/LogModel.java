@@ -6,8 +6,10 @@ import dev.odradek.sim.ViolationException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A model of what a log must contain, and what it may contain after a crash: the appended batches,
@@ -74,6 +76,7 @@ final class LogModel {
     // Records below this offset may have been cleaned.
     private long cleanedTo;
     private boolean producersForgotten;
+    private final Set<ModelBatch> cleanedBeforeTruncation = new HashSet<>();
 
     /// @param compacts whether cleaning leaves offset gaps. As in Kafka, these are
     ///   indistinguishable from the gaps that a power loss leaves in unflushed data.
@@ -95,8 +98,15 @@ final class LogModel {
     }
 
     /// The model learns the result of a cleaning by reading the log, so not below its start offset.
-    boolean mayBeCleanedUnseen(long offset) {
+    private boolean mayBeCleanedUnseen(long offset) {
         return offset < Math.min(startReached(), cleanedTo);
+    }
+
+    /// Whether a truncation found this batch cleaned away below the log start offset.
+    boolean wasCleanedUnseen(long lastOffset) {
+        return current.history.stream()
+                .filter(batch -> batch.lastOffset() == lastOffset)
+                .anyMatch(cleanedBeforeTruncation::contains);
     }
 
     List<ModelBatch> history() {
@@ -142,7 +152,13 @@ final class LogModel {
         leaderEpoch = Math.max(leaderEpoch, appended.getLast().leaderEpoch());
     }
 
-    void truncatesTo(long offset) {
+    /// @param stored the last offsets of the batches in the segment files
+    void truncatesTo(long offset, Set<Long> stored) {
+        for (ModelBatch batch : current.history) {
+            if (mayBeCleanedUnseen(batch.lastOffset()) && !stored.contains(batch.lastOffset())) {
+                cleanedBeforeTruncation.add(batch);
+            }
+        }
         supersede(
                 offset,
                 Math.min(current.durableOffset, offset),
@@ -342,8 +358,9 @@ final class LogModel {
         }
         checkRecoveredOffsets(offsets);
         cleanedTo = Math.max(cleanedTo, matched.cleanedTo);
-        producersForgotten |= matched.producersForgotten;
         long foundEnd = offsets.logEndOffset();
+        boolean isPartlyTruncated = foundEnd < matched.endBeforeTruncation;
+        producersForgotten |= matched.producersForgotten || (isPartlyTruncated && cleanedTo > 0);
         long foundStart = offsets.logStartOffset();
         long high = offsets.highWatermark();
         if (powerCut) {

@@ -63,6 +63,7 @@ final class LogSchedule implements DiskSchedule {
     private final SimDisk disk;
     private final LogModel model;
     private final boolean crashesInCleaner;
+    private final boolean appendsBeforeCleaning;
     private PartitionLog log;
     // Whether a fault was injected since the node last started, and whether it targets a sync.
     private boolean faulty;
@@ -87,6 +88,7 @@ final class LogSchedule implements DiskSchedule {
 
     private LogSchedule(long seed, boolean crashesInCleaner) {
         this.crashesInCleaner = crashesInCleaner;
+        appendsBeforeCleaning = seed % 2 == 0;
         random = new SplittableRandom(seed);
         // Only one run in four reorders metadata, because most bugs show up with an ordered
         // journal, as on ext4.
@@ -161,6 +163,11 @@ final class LogSchedule implements DiskSchedule {
             if (crashesInCleaner) {
                 attempt("commit", this::raiseHighWatermark);
                 attempt("roll", () -> log.roll());
+                // These supersede the last batches of their producers, but are not durable yet.
+                int appends = appendsBeforeCleaning ? random.nextInt(4) : 0;
+                for (int i = 0; i < appends; i++) {
+                    attempt("append", this::append);
+                }
                 disk.crashIn(1 + random.nextInt(120));
             }
             attempt("clean", this::clean);
@@ -486,7 +493,7 @@ final class LogSchedule implements DiskSchedule {
         if (target < log.firstSegmentBaseOffset()) {
             model.restartsAt(target);
         } else {
-            model.truncatesTo(target);
+            model.truncatesTo(target, node.storedLastOffsets());
         }
         assertThat(log.truncateTo(target)).isTrue();
         model.done();
@@ -839,7 +846,7 @@ final class LogSchedule implements DiskSchedule {
     private boolean isForgotten(ModelBatch last) {
         return Exemption.PRODUCER_CLEANED_AND_TRUNCATED.appliesIf(
                 model.areProducersForgotten()
-                        && (model.mayBeCleanedUnseen(last.lastOffset())
+                        && (model.wasCleanedUnseen(last.lastOffset())
                                 || model.batches().stream()
                                         .noneMatch(
                                                 each -> each.lastOffset() == last.lastOffset())));
@@ -849,7 +856,7 @@ final class LogSchedule implements DiskSchedule {
             ModelProducers.Producer producer, Map<Long, ModelProducers.Producer> left) {
         return Exemption.PRODUCER_CLEANED_AND_TRUNCATED.appliesIf(
                 model.areProducersForgotten()
-                        && (model.mayBeCleanedUnseen(producer.lastOffset)
+                        && (model.wasCleanedUnseen(producer.lastOffset)
                                 || !lastBatchRemains(producer, left)));
     }
 

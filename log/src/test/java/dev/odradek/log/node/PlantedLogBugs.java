@@ -241,7 +241,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-5490: the cleaner drops a batch before its successor is durable")
                             .plantedBy(dropCall("log.compact.Cleaning", "endScan", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH, 644, LONG)
+                            .foundBy(PRODUCERS_MATCH, 1862, LONG)
                             .missedByUnitTests(),
                     bug(17, "SWAP_NOT_SYNCED")
                             .describedAs(

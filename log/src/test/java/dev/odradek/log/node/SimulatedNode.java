@@ -12,10 +12,13 @@ import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.TopicPartition;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The logs of a node on a simulated disk, in virtual time, run entirely on the calling thread.
@@ -98,5 +101,15 @@ public final class SimulatedNode {
                 flushWindow,
                 trustsPageCache,
                 new ProducerSettings(86_400_000, false));
+    }
+
+    /// Returns the last offset of each batch in the segment files, without a call to the disk.
+    Set<Long> storedLastOffsets() {
+        return disk.peekNames(PARTITION).stream()
+                .filter(name -> name.endsWith(".log"))
+                .map(name -> Unpooled.wrappedBuffer(disk.peek(PARTITION.resolve(name))))
+                .flatMap(bytes -> ModelBatch.read(bytes).stream())
+                .map(ModelBatch::lastOffset)
+                .collect(Collectors.toSet());
     }
 }
