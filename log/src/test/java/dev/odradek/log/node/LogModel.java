@@ -102,11 +102,12 @@ final class LogModel {
         return offset < Math.min(startReached(), cleanedTo);
     }
 
-    /// Whether a truncation found this batch cleaned away below the log start offset.
-    boolean wasCleanedUnseen(long lastOffset) {
-        return current.history.stream()
-                .filter(batch -> batch.lastOffset() == lastOffset)
-                .anyMatch(cleanedBeforeTruncation::contains);
+    /// Whether the cleaner has removed the batch that ends at this offset.
+    boolean isCleanedAway(long lastOffset) {
+        return current.batches.stream().noneMatch(batch -> batch.lastOffset() == lastOffset)
+                || current.history.stream()
+                        .filter(batch -> batch.lastOffset() == lastOffset)
+                        .anyMatch(cleanedBeforeTruncation::contains);
     }
 
     List<ModelBatch> history() {
@@ -152,13 +153,19 @@ final class LogModel {
         leaderEpoch = Math.max(leaderEpoch, appended.getLast().leaderEpoch());
     }
 
+    /// Learns before a truncation what the cleaner has removed below the log start offset.
+    ///
+    /// @param from the base offset of the first segment, below which retention has deleted batches
     /// @param stored the last offsets of the batches in the segment files
-    void truncatesTo(long offset, Set<Long> stored) {
-        for (ModelBatch batch : current.history) {
+    void observeSegments(long from, Set<Long> stored) {
+        for (ModelBatch batch : within(current.history, from, end)) {
             if (mayBeCleanedUnseen(batch.lastOffset()) && !stored.contains(batch.lastOffset())) {
                 cleanedBeforeTruncation.add(batch);
             }
         }
+    }
+
+    void truncatesTo(long offset) {
         supersede(
                 offset,
                 Math.min(current.durableOffset, offset),

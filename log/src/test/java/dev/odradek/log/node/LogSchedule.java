@@ -39,7 +39,6 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -88,6 +87,7 @@ final class LogSchedule implements DiskSchedule {
 
     private LogSchedule(long seed, boolean crashesInCleaner) {
         this.crashesInCleaner = crashesInCleaner;
+        // Some planted bugs need these appends, and `SWAP_NOT_SYNCED` is too rare with them.
         appendsBeforeCleaning = seed % 2 == 0;
         random = new SplittableRandom(seed);
         // Only one run in four reorders metadata, because most bugs show up with an ordered
@@ -313,7 +313,7 @@ final class LogSchedule implements DiskSchedule {
             if (known != null
                     && known.lastBatch != null
                     && known.lastBatch.lastOffset() < model.end()
-                    && isForgotten(known.lastBatch)) {
+                    && isForgotten(known.lastBatch.lastOffset())) {
                 sequence = rememberedSequence(known) + 1;
             }
             // If only a marker remains of a producer epoch, its last sequence is unknown, so bump
@@ -490,10 +490,11 @@ final class LogSchedule implements DiskSchedule {
             log.truncateTo(target);
             return;
         }
+        model.observeSegments(log.firstSegmentBaseOffset(), node.storedLastOffsets());
         if (target < log.firstSegmentBaseOffset()) {
             model.restartsAt(target);
         } else {
-            model.truncatesTo(target, node.storedLastOffsets());
+            model.truncatesTo(target);
         }
         assertThat(log.truncateTo(target)).isTrue();
         model.done();
@@ -506,6 +507,7 @@ final class LogSchedule implements DiskSchedule {
     private void truncateFully() {
         if (random.nextInt(3) == 0) {
             long offset = random.nextLong(model.end() + 50);
+            model.observeSegments(log.firstSegmentBaseOffset(), node.storedLastOffsets());
             model.restartsAt(offset);
             log.truncateFullyAndStartAt(offset);
             model.done();
@@ -515,7 +517,9 @@ final class LogSchedule implements DiskSchedule {
     private void retry() {
         for (ModelProducers.Producer producer : model.producers().byId.values()) {
             ModelBatch last = producer.lastBatch;
-            if (last != null && last.baseOffset() >= model.startReached() && !isForgotten(last)) {
+            if (last != null
+                    && last.baseOffset() >= model.startReached()
+                    && !isForgotten(last.lastOffset())) {
                 assertThat(
                                 log.appendAsLeader(
                                         last.bytes(), model.leaderEpoch(), AppendOrigin.CLIENT))
@@ -786,7 +790,7 @@ final class LogSchedule implements DiskSchedule {
                 continue;
             }
             ModelProducers.Producer now = left.getOrDefault(found.producerId(), producer);
-            if (isForgotten(producer, left)) {
+            if (isForgotten(producer.lastOffset)) {
                 continue;
             }
             assertThat((int) found.epoch()).as("epoch: %s", found).isIn(producer.epoch, now.epoch);
@@ -815,7 +819,7 @@ final class LogSchedule implements DiskSchedule {
             }
         }
         for (ModelProducers.Producer producer : expected.values()) {
-            if (!isForgotten(producer, left)
+            if (!isForgotten(producer.lastOffset)
                     && !Exemption.STATE_OF_DELETED_RECORDS.appliesIf(
                             producer.lastOffset < model.startReached())) {
                 assertThat(seen).as("producers").contains(producer.id);
@@ -843,28 +847,10 @@ final class LogSchedule implements DiskSchedule {
                 .orElse(-1);
     }
 
-    private boolean isForgotten(ModelBatch last) {
+    /// Whether the log may have forgotten the producer whose last batch ends at this offset.
+    private boolean isForgotten(long lastOffset) {
         return Exemption.PRODUCER_CLEANED_AND_TRUNCATED.appliesIf(
-                model.areProducersForgotten()
-                        && (model.wasCleanedUnseen(last.lastOffset())
-                                || model.batches().stream()
-                                        .noneMatch(
-                                                each -> each.lastOffset() == last.lastOffset())));
-    }
-
-    private boolean isForgotten(
-            ModelProducers.Producer producer, Map<Long, ModelProducers.Producer> left) {
-        return Exemption.PRODUCER_CLEANED_AND_TRUNCATED.appliesIf(
-                model.areProducersForgotten()
-                        && (model.wasCleanedUnseen(producer.lastOffset)
-                                || !lastBatchRemains(producer, left)));
-    }
-
-    /// Whether the producer's last batch remains in the log, possibly as an empty batch.
-    private static boolean lastBatchRemains(
-            ModelProducers.Producer producer, Map<Long, ModelProducers.Producer> left) {
-        ModelProducers.Producer found = left.get(producer.id);
-        return found != null && found.lastOffset == producer.lastOffset;
+                model.areProducersForgotten() && model.isCleanedAway(lastOffset));
     }
 
     /// Returns the last sequence expected when only the marker of the producer's last transaction
