@@ -41,7 +41,9 @@ class OrphansIT {
             tier(node, "lost", 2);
 
             assertThat(orphans(node, "--delete").status()).isEqualTo(2);
-            assertThat(orphans(node).out().lines())
+            Child.Ended listing = orphans(node);
+            assertThat(listing.out().lines())
+                    .as("%s", listing.lines())
                     .satisfiesExactly(
                             line ->
                                     assertThat(line)
