@@ -172,8 +172,7 @@ final class PlantedQuorumBugs {
                                     dropStore("log.LogTrimmer", "begin", "startOffset"),
                                     dropCall(
                                             "log.LogState", "truncating", "dropRemoteUnlessTiered"))
-                            .foundBy(QuorumWorld.FILES_INTACT, 6, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(QuorumWorld.FILES_INTACT, 6, LONG),
                     bug(23, "FETCHES_END_ON_AN_ERROR")
                             .describedAs("KAFKA-4384: a follower never retries a failed fetch")
                             .plantedBy(
@@ -188,8 +187,7 @@ final class PlantedQuorumBugs {
                             .plantedBy(
                                     dropCall(
                                             "raft.driver.QuorumLoop", "changeLeader", "clearCache"))
-                            .foundBy(Ledger.COMMITTED_PREFIX, 1, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(Ledger.COMMITTED_PREFIX, 1, LONG),
                     bug(17, "QUORUM_DIRECTORY_NAME_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968: the name of the quorum's directory is not synced")
