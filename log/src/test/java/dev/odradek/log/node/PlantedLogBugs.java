@@ -69,15 +69,13 @@ final class PlantedLogBugs {
                                             "forceFiles",
                                             "force",
                                             "dev.odradek.log.checkpoint.PartitionMetadata"))
-                            .foundBy(FLUSHED_LOG_KEPT, 5, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(FLUSHED_LOG_KEPT, 5, BUILD),
                     bug(17, "RECOVERED_RECORDS_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-10101: recovered records are served before they are durable")
                             .plantedBy(
                                     dropCall("log.recover.LogRecovery", "makeDurable", "forceFrom"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 352, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(FLUSHED_RECORDS_KEPT, 352, LONG),
                     bug(35, "OBSOLETE_RECORDS_KEPT")
                             .describedAs(
                                     "the cleaner advances its checkpoint but keeps superseded records")
@@ -110,8 +108,7 @@ final class PlantedLogBugs {
                                             "complete",
                                             "heldBack",
                                             "log.node.PlantedCode#notHeldBack"))
-                            .foundBy(LOOKUPS_MATCH, 918, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(LOOKUPS_MATCH, 918, LONG),
                     bug(16, "EPOCHS_OF_ROLLED_SEGMENTS_LOST")
                             .describedAs(
                                     "like KAFKA-16541: a process crash loses the unflushed epochs of rolled segments")
@@ -141,8 +138,7 @@ final class PlantedLogBugs {
                                             "log.checkpoint.CleanShutdownMarker",
                                             "delete",
                                             "syncDirectory"))
-                            .foundBy(LOOKUPS_MATCH, 3308, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(LOOKUPS_MATCH, 3308, BUILD),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
                                     "Redpanda #9711: recovery skips a segment that was truncated and rewritten")
@@ -153,8 +149,7 @@ final class PlantedLogBugs {
                                             "truncateTo",
                                             "dev.odradek.log.LogFlush"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 46, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(FLUSHED_RECORDS_KEPT, 46, BUILD),
                     bug(19, "FLUSH_FAILURE_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-10778: the log accepts appends after a failed flush")
@@ -196,8 +191,7 @@ final class PlantedLogBugs {
                                             "truncateTo",
                                             "truncateTo",
                                             "dev.odradek.log.index.TransactionIndex"))
-                            .foundBy(ABORTED_TRANSACTIONS_MATCH, 131, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(ABORTED_TRANSACTIONS_MATCH, 131, LONG),
                     bug(30, "SNAPSHOT_OF_LOST_RECORDS")
                             .describedAs(
                                     "KAFKA-7298: producers are restored from a snapshot of lost records")
