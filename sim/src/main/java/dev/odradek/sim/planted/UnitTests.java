@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
@@ -82,9 +84,17 @@ final class UnitTests {
     private static List<String> failures(TestExecutionSummary summary) {
         return summary.getFailures().stream()
                 .map(failure ->
-                        failure.getTestIdentifier().getDisplayName()
+                        nameOf(failure.getTestIdentifier())
                                 + " with "
                                 + failure.getException().getClass().getSimpleName())
+                .distinct()
                 .toList();
+    }
+
+    /// The display name of a parameterized test contains only its arguments.
+    private static String nameOf(TestIdentifier test) {
+        return test.getSource().orElse(null) instanceof MethodSource method
+                ? method.getJavaClass().getSimpleName() + "#" + method.getMethodName()
+                : test.getDisplayName();
     }
 }

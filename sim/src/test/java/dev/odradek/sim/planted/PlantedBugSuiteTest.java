@@ -83,7 +83,8 @@ class PlantedBugSuiteTest {
         assertThat(result.output())
                 .contains(
                         "FRESH_SEED: missed by 1 unit tests",
-                        "FAILED OTHER_INVARIANT: marked as missed, but these fail: [addsDeposit()",
+                        "FAILED OTHER_INVARIANT: marked as missed, but these fail:"
+                                + " [DepositChecks#addsDeposit with AssertionFailedError]",
                         "FAILED MISSING_REPLACEMENT: the edit of");
     }
 
