@@ -8,6 +8,13 @@ import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /// A Java agent that reads the broker state from Kafka's metrics registry, as Strimzi's agent does.
 public final class HouseAgent implements MetricsRegistryListener {
+    /// An agent that needs none of Kafka's classes, like the JMX exporter.
+    public static final class Independent {
+        private Independent() {}
+
+        public static void premain(String arguments) {}
+    }
+
     public static void premain(String arguments) {
         KafkaYammerMetrics.defaultRegistry().addListener(new HouseAgent());
     }

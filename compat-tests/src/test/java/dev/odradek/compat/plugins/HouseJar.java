@@ -24,6 +24,11 @@ final class HouseJar {
     private HouseJar() {}
 
     static Path make(Path file) throws IOException {
+        return make(file, HouseAgent.class);
+    }
+
+    /// @param agent the class that runs if the jar is used as a Java agent
+    static Path make(Path file, Class<?> agent) throws IOException {
         List<Class<?>> types =
                 new ArrayList<>(
                         List.of(
@@ -39,7 +44,7 @@ final class HouseJar {
         }
         var manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes().putValue("Premain-Class", HouseAgent.class.getName());
+        manifest.getMainAttributes().putValue("Premain-Class", agent.getName());
         try (var jar = new JarOutputStream(Files.newOutputStream(file), manifest)) {
             for (Class<?> type : types) {
                 String name = type.getName().replace('.', '/') + ".class";

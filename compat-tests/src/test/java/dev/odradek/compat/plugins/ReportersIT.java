@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Recording;
 import dev.odradek.compat.monitoring.MetricLines;
 import java.io.File;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +22,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.example.HouseAgent;
 import org.example.HouseLedger;
+import org.example.HouseSecurity;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests metrics reporters written for Apache Kafka.
 class ReportersIT {
@@ -50,6 +57,10 @@ class ReportersIT {
                     "^odradek|^(build|commit|node)\\{",
                     "specific to Odradek");
 
+    /// A plug-in that makes the node load Kafka's configuration classes.
+    private static final Map<String, String> PRINCIPAL_BUILDER =
+            Map.of("principal.builder.class", HouseSecurity.Doorman.class.getName());
+
     private static final Recording KAFKA = new Recording("reported-metrics");
 
     @Test
@@ -75,28 +86,50 @@ class ReportersIT {
         }
     }
 
+    static List<KafkaRelease> releases() {
+        return List.of(new KafkaRelease("3.5.2"), KafkaRelease.LAST_OF_3, KafkaRelease.REFERENCE);
+    }
+
     /// The agent loads Kafka's classes from the class path, to which the user has added them.
     @Tag("long")
-    @Test
-    void agentFindsMetricsThroughClassPath() throws Exception {
-        try (Node node = Node.create("reporters-agent", Map.of())) {
-            String jar = HouseJar.make(node.directory().resolve("house.jar")).toString();
-            String kafka =
-                    Stream.of(Home.kafkaClassPath().split(File.pathSeparator))
-                            .filter(each ->
-                                    each.matches(
-                                            ".*/(kafka-clients|kafka-server-common|metrics-core)-[^/]*"))
-                            .collect(Collectors.joining(File.pathSeparator));
-            node.format(Node.Kind.ODRADEK)
-                    .environment("CLASSPATH", kafka)
-                    .environment("KAFKA_OPTS", "-javaagent:" + jar)
-                    .launch(Node.Kind.ODRADEK);
+    @ParameterizedTest
+    @MethodSource("releases")
+    void agentFindsMetricsThroughClassPath(KafkaRelease release) throws Exception {
+        try (Node node = Node.create("reporters-agent-" + release.version(), PRINCIPAL_BUILDER)) {
+            startWithAgent(node, HouseAgent.class, release.jars() + "/*");
             node.process()
                     .awaitOutput(
                             "the agent's report",
                             out -> out.contains("House agent: the broker is in state "),
                             TIMEOUT);
         }
+    }
+
+    /// A plug-in's directory may contain the registry's jar without all of its dependencies.
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"kafka-clients", "metrics-core"})
+    void startsWithAgentAndIncompleteKafkaJars(String dependency) throws Exception {
+        String jars =
+                Stream.of(Home.kafkaClassPath().split(File.pathSeparator))
+                        .filter(jar ->
+                                jar.matches(".*/(kafka-server-common|" + dependency + ")-[^/]*"))
+                        .collect(Collectors.joining(File.pathSeparator));
+        try (Node node = Node.create("reporters-agent-" + dependency, PRINCIPAL_BUILDER)) {
+            startWithAgent(node, HouseAgent.Independent.class, jars);
+            try (Admin admin = Clients.of(node.bootstrap()).admin()) {
+                assertThat(admin.describeCluster().nodes().get()).hasSize(1);
+            }
+        }
+    }
+
+    private static void startWithAgent(Node node, Class<?> agent, String kafkaJars)
+            throws Exception {
+        Path jar = HouseJar.make(node.directory().resolve("house.jar"), agent);
+        node.environment("CLASSPATH", jar + File.pathSeparator + kafkaJars)
+                .format(Node.Kind.ODRADEK)
+                .environment("KAFKA_OPTS", "-javaagent:" + jar)
+                .start(Node.Kind.ODRADEK);
     }
 
     /// Runs a workload and returns the metrics that the reporter has received.

@@ -51,11 +51,23 @@ final class PluginLoader extends URLClassLoader {
                     "net.jpountz.",
                     "org.xerial.snappy.");
 
-    /// The packages of Kafka's metrics registry, which Java agents written for Apache Kafka's
-    /// broker read. The JVM loads agents with the node's class loader, so an agent looks for the
-    /// registry on the class path, and plug-ins must use that same copy.
-    private static final List<String> AGENT_PACKAGES =
-            List.of("com.yammer.metrics.", "org.apache.kafka.server.metrics.");
+    /// The classes of Kafka's metrics registry, which Java agents written for Apache Kafka's broker
+    /// read. The JVM loads agents with the node's class loader, so an agent looks for the registry
+    /// on the class path, and plug-ins must use that same copy. The other classes of Kafka's
+    /// package cannot be shared: their signatures contain types of `kafka-clients`, of which
+    /// plug-ins have their own copy.
+    private static final List<String> AGENT_PREFIXES =
+            List.of(
+                    "com.yammer.metrics.",
+                    "org.apache.kafka.server.metrics.KafkaMetricsGroup",
+                    "org.apache.kafka.server.metrics.KafkaYammerMetrics");
+
+    /// One file from each jar that the registry needs.
+    private static final List<String> REGISTRY_FILES =
+            List.of(
+                    "com/yammer/metrics/core/MetricsRegistry.class",
+                    "org/apache/kafka/common/Reconfigurable.class",
+                    "org/apache/kafka/server/metrics/KafkaYammerMetrics.class");
 
     private static final ClassLoader NODE = PluginLoader.class.getClassLoader();
 
@@ -67,9 +79,10 @@ final class PluginLoader extends URLClassLoader {
     }
 
     /// Whether an in-process agent may be reading Apache Kafka's broker metrics. Operators who run
-    /// one have added the jar with the registry to the class path.
+    /// one have added the registry and its dependencies to the class path.
     static boolean hasAgentsForKafka() {
         return System.getProperty("java.class.path", "").contains("kafka-server-common-")
+                && REGISTRY_FILES.stream().allMatch(file -> NODE.getResource(file) != null)
                 && ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                         .anyMatch(option -> option.startsWith("-javaagent:"));
     }
@@ -134,7 +147,7 @@ final class PluginLoader extends URLClassLoader {
         boolean isLinked = name.startsWith(KAFKA_PACKAGE) || name.startsWith(LOG4J_PACKAGE);
         if (!isLinked
                 && (SHARED_PACKAGES.stream().anyMatch(name::startsWith)
-                        || (hasAgents && AGENT_PACKAGES.stream().anyMatch(name::startsWith)))) {
+                        || (hasAgents && AGENT_PREFIXES.stream().anyMatch(name::startsWith)))) {
             try {
                 return NODE.loadClass(name);
             } catch (ClassNotFoundException _) {

@@ -19,7 +19,6 @@ import org.apache.kafka.common.metrics.Measurable;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.MetricValueProvider;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.slf4j.LoggerFactory;
 
@@ -145,15 +144,16 @@ final class KafkaRegistries {
 
     /// @return a task that removes the metric
     private Runnable add(MetricName kind, List<String> values, ExposedMetric metric) {
-        Map<String, String> tags = new LinkedHashMap<>();
+        var tags = new LinkedHashMap<String, String>();
         for (int i = 0; i < values.size(); i++) {
             tags.put(kind.keys().get(i), values.get(i));
         }
+        // With an agent, the registry may come from any Kafka release. All have getMetricName.
         return kind.name().isEmpty()
                 ? addAttributes(kind.type(), tags, metric)
                 : addNamed(
-                        new KafkaMetricsGroup(kind.domain(), kind.type())
-                                .metricName(kind.name(), tags),
+                        KafkaYammerMetrics.getMetricName(
+                                kind.domain(), kind.type(), kind.name(), tags),
                         metric);
     }
 
