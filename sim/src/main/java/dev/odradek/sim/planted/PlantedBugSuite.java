@@ -77,6 +77,12 @@ public abstract class PlantedBugSuite {
 
     /// Runs a command of [PlantedBugCommands], and exits with status 1 if a bug fails its check.
     public final void main(String[] arguments) {
+        // Threads left by a failed unit test would keep the JVM alive.
+        Thread.currentThread()
+                .setUncaughtExceptionHandler((_, failure) -> {
+                    failure.printStackTrace();
+                    System.exit(1);
+                });
         var commands = new PlantedBugCommands(simulations(), this::isUnitTest);
         System.exit(commands.run(List.of(arguments)) ? 0 : 1);
     }

@@ -88,6 +88,16 @@ class PlantedBugSuiteTest {
                         "FAILED MISSING_REPLACEMENT: the edit of");
     }
 
+    @Test
+    void exitsIfUnitTestsFailAndLeaveThread(@TempDir Path directory) throws Exception {
+        Result result =
+                PlantingJvm.run(
+                        directory, Duration.ofMinutes(2), LeakingSuite.class, List.of("units"));
+
+        assertThat(result.status()).isOne();
+        assertThat(result.output()).contains("must pass without a bug", "Checks#leavesThread");
+    }
+
     private static Result run(Path directory, String... command) throws Exception {
         return PlantingJvm.run(
                 directory, Duration.ofMinutes(2), AccountBugs.class, List.of(command));
