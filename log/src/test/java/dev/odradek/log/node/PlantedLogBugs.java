@@ -211,8 +211,7 @@ final class PlantedLogBugs {
                                             "log.recover.LogRecovery",
                                             "finishProducers",
                                             "hadSnapshots"))
-                            .foundBy(PRODUCERS_MATCH, 62, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(PRODUCERS_MATCH, 62, LONG),
                     bug(16, "CHECKPOINTS_OF_A_DROPPED_LOG")
                             .describedAs(
                                     "KAFKA-16424: a new log inherits the checkpoints of a deleted one")
@@ -235,8 +234,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-5490: the cleaner drops a batch before its successor is durable")
                             .plantedBy(dropCall("log.compact.Cleaning", "endScan", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH, 1862, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(PRODUCERS_MATCH, 1862, LONG),
                     bug(17, "SWAP_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968 in the cleaner: the renames of a swap are not synced")
@@ -247,8 +245,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-10101 in the cleaner: a segment is swapped in before it is durable")
                             .plantedBy(dropCall("log.compact.GroupRewrite", "finish", "force"))
-                            .foundBy(LOOKUPS_MATCH, 21, LONG)
-                            .missedByUnitTests());
+                            .foundBy(LOOKUPS_MATCH, 21, LONG));
 
     /// For [CheckpointSchedule].
     static final List<PlantedBug> IN_CHECKPOINTS =
@@ -257,14 +254,12 @@ final class PlantedLogBugs {
                             .describedAs("a power cut undoes an acknowledged DeleteRecords")
                             .plantedBy(
                                     dropCall("log.checkpoint.CheckpointJournal", "append", "force"))
-                            .foundBy(LogInvariant.LOG_START_KEPT, 1, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(LogInvariant.LOG_START_KEPT, 1, BUILD),
                     bug(16, "JOURNAL_OUTLIVES_ITS_CHECKPOINT")
                             .describedAs(
                                     "an old start offset deletes the records that Kafka has written since")
                             .plantedBy(dropCall("log.checkpoint.LogStartCopy", "crc", "update"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 4, BUILD)
-                            .missedByUnitTests());
+                            .foundBy(FLUSHED_RECORDS_KEPT, 4, BUILD));
 
     /// For [WriteBackSchedule].
     static final List<PlantedBug> IN_WRITE_BACK =
@@ -278,8 +273,7 @@ final class PlantedLogBugs {
                                             "flush",
                                             "flush",
                                             "log.node.PlantedCode#flushAndBelieve"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 10, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(FLUSHED_RECORDS_KEPT, 10, BUILD),
                     bug(19, "FAILURE_BEFORE_THE_START_MISSED")
                             .describedAs(
                                     "PostgreSQL's fsync of 2018: an error from before the start is missed")
@@ -299,8 +293,7 @@ final class PlantedLogBugs {
                                             "force",
                                             "mayHideFailedWrites"),
                                     dropCall("log.recover.LogRecovery", "force", "forceAgain"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 1, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(FLUSHED_RECORDS_KEPT, 1, BUILD),
                     bug(19, "WRITES_OF_THE_DEAD_NOT_REPEATED")
                             .describedAs(
                                     "PostgreSQL's fsync of 2018: an error is lost with the process that saw it")
