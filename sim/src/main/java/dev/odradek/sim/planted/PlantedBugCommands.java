@@ -1,6 +1,7 @@
 package dev.odradek.sim.planted;
 
 import dev.odradek.sim.planted.PlantedBug.Tier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
 /// `-Dplanted.seeds=N` gives up after N seeds.
 final class PlantedBugCommands {
     private static final int SEARCH_FACTOR = 10;
+    private static final Duration UNIT_TESTS_LIMIT = Duration.ofMinutes(20);
 
     private final List<Simulation> simulations;
     private final List<PlantedBug> bugs;
@@ -68,7 +70,8 @@ final class PlantedBugCommands {
 
     private boolean runUnitTests() {
         List<PlantedBug> marked = bugs.stream().filter(PlantedBug::isMissedByUnitTests).toList();
-        return marked.isEmpty() || checkEach(marked, new UnitTests(isUnitTest)::miss);
+        return marked.isEmpty()
+                || checkEach(marked, new UnitTests(isUnitTest, UNIT_TESTS_LIMIT)::miss);
     }
 
     private static boolean checkEach(List<PlantedBug> bugs, Function<PlantedBug, Verdict> check) {

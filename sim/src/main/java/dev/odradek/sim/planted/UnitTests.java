@@ -1,5 +1,6 @@
 package dev.odradek.sim.planted;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder.request;
 
@@ -10,6 +11,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -24,10 +26,13 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 /// The unit tests on the class path: those of the module, and those in test jars of other modules.
 final class UnitTests {
     private final List<String> classNames;
+    private final Duration limit;
 
     /// @param isUnitTest selects classes by their qualified names
+    /// @param limit for one run of all tests
     /// @throws IllegalStateException if the tests fail without a bug, and so can prove nothing
-    UnitTests(Predicate<String> isUnitTest) {
+    UnitTests(Predicate<String> isUnitTest, Duration limit) {
+        this.limit = limit;
         classNames =
                 Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                         .filter(entry ->
@@ -36,7 +41,7 @@ final class UnitTests {
                         .filter(isUnitTest)
                         .sorted()
                         .toList();
-        TestExecutionSummary control = run();
+        TestExecutionSummary control = run("without a bug");
         if (control.getTestsSucceededCount() == 0 || control.getTotalFailureCount() > 0) {
             throw new IllegalStateException(
                     "The unit tests must pass without a bug, but %d passed and these failed: %s"
@@ -47,9 +52,10 @@ final class UnitTests {
     /// Checks that all tests pass with the bug.
     ///
     /// @throws InvalidEditException if the bug cannot be planted
+    /// @throws AssertionError if a test blocks, because it could disturb later runs
     Verdict miss(PlantedBug bug) {
         try (var _ = Planting.plant(bug)) {
-            TestExecutionSummary summary = run();
+            TestExecutionSummary summary = run("with " + bug.name());
             return summary.getTotalFailureCount() == 0
                     ? Verdict.pass(bug, "missed by %d unit tests", summary.getTestsSucceededCount())
                     : Verdict.fail(bug, "marked as missed, but these fail: %s", failures(summary));
@@ -70,7 +76,13 @@ final class UnitTests {
         }
     }
 
-    private TestExecutionSummary run() {
+    /// The timeout is preemptive because a bug can block a test in an uninterruptible wait.
+    private TestExecutionSummary run(String condition) {
+        return assertTimeoutPreemptively(
+                limit, this::execute, "The unit tests did not finish " + condition);
+    }
+
+    private TestExecutionSummary execute() {
         LauncherDiscoveryRequest request =
                 request()
                         .selectors(classNames.stream().map(name -> selectClass(name)).toList())
