@@ -24,8 +24,7 @@ final class PlantedClusterBugs {
                                             "<init>",
                                             "topicId",
                                             "broker.replica.PlantedReplica#truncatedToHighWatermark"))
-                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 4, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 4, BUILD),
                     bug(2, "FOREIGN_EPOCH_TRUSTED")
                             .describedAs(
                                     "KIP-279: a follower keeps its end of an epoch that the leader never had")
