@@ -92,8 +92,7 @@ final class PlantedClusterBugs {
                                             "append",
                                             "hasProducers",
                                             "log.PlantedLog#hasProducersOfLeader"))
-                            .foundBy(History.WRITTEN_ONCE, 31, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(History.WRITTEN_ONCE, 31, LONG),
                     bug(36, "DUPLICATE_TAKEN_FOR_NEW")
                             .describedAs(
                                     "Redpanda #3038: a retried batch is not recognized as a duplicate")
@@ -145,8 +144,7 @@ final class PlantedClusterBugs {
                             .plantedBy(
                                     dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 173, SEARCH)
-                            .missedByUnitTests());
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 173, SEARCH));
 
     static final List<PlantedBug> AFTER_UNCLEAN_ELECTIONS =
             List.of(
