@@ -4,7 +4,8 @@ package dev.odradek.wire;
 public final class ReplicaIds {
     public static final int CONSUMER = -1;
 
-    /// A tool that compares replicas. It may query followers, and reads up to the log end offset.
+    /// A tool that compares replicas. It may query followers, and lists offsets up to the log end
+    /// offset. Its fetches end where those of consumers do.
     public static final int DEBUGGING_CONSUMER = -2;
 
     private ReplicaIds() {}

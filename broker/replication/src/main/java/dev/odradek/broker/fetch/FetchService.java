@@ -123,11 +123,9 @@ public final class FetchService {
         var params =
                 new FetchParams(
                         fetcher,
-                        bound(request, replicaId),
-                        Math.min(request.maxBytes(), limits.responseBytesMax()),
-                        Math.min(
-                                request.minBytes(),
-                                Math.min(request.maxBytes(), limits.responseBytesMax())),
+                        bound(request, fetcher),
+                        bytesMax,
+                        context.capacityBytes(Math.min(request.minBytes(), bytesMax)),
                         Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()),
                         byTopicId,
                         context.pipeline() != null,
@@ -154,8 +152,8 @@ public final class FetchService {
         return version >= 15 ? request.replicaState().replicaId() : request.replicaId();
     }
 
-    private static ReadBound bound(FetchRequest request, int replicaId) {
-        if (replicaId != ReplicaIds.CONSUMER) {
+    private static ReadBound bound(FetchRequest request, Fetcher fetcher) {
+        if (fetcher.isFollower()) {
             return ReadBound.LOG_END;
         }
         return request.isolationLevel() == READ_COMMITTED

@@ -25,6 +25,7 @@ import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
@@ -378,6 +379,18 @@ class FetchInProgressTest {
         fetch(requestFor(0, 5).replicaId(2));
 
         assertThat(errors()).containsExactly(ErrorCode.NONE, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    /// That ID needs only the permissions of a consumer.
+    @Test
+    void debuggingConsumerReadsOnlyCommittedRecords() {
+        partition.apply(registration(BROKER, 1, List.of(BROKER, 2), List.of(BROKER, 2)));
+        append("a");
+
+        fetch(requestFor(0).maxWaitMs(0).replicaId(ReplicaIds.DEBUGGING_CONSUMER));
+
+        assertThat(errors()).containsExactly(ErrorCode.NONE);
+        assertThat(bytes(responses.getFirst())).isZero();
     }
 
     @Test
