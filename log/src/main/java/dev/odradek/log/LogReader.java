@@ -89,7 +89,7 @@ final class LogReader {
                     case LAST_STABLE -> Math.min(offsets.lastStableOffset(), decidedOffset);
                 };
         if (fromOffset >= untilOffset) {
-            return LogSlice.empty(offsets, false);
+            return LogSlice.empty(offsets, 0);
         }
         if (fromOffset < segments.first().baseOffset()) {
             // Check the log start offset again, because it advances before segments are removed.
@@ -97,7 +97,7 @@ final class LogReader {
             return isRemote ? new LogRead.Remote(offsets) : null;
         }
         if (maxBytes == 0 && !atLeastOneBatch) {
-            return LogSlice.empty(offsets, true);
+            return LogSlice.empty(offsets, LogSlice.BACKLOG_BYTES);
         }
         OffsetLocation until = locate(untilOffset, end, segments, truncations);
         if (until == null) {
@@ -138,8 +138,12 @@ final class LogReader {
                 } else {
                     segment.checkBelow(first.position(), first.lastOffset(), endOffset);
                     int available = untilPosition - first.position();
+                    boolean endsAtBound =
+                            segment.baseOffset() == until.segment().baseOffset()
+                                    && untilPosition == until.position();
+                    int reportedBytes = endsAtBound ? available : LogSlice.BACKLOG_BYTES;
                     if (first.sizeBytes() > maxBytes && !atLeastOneBatch) {
-                        return LogSlice.empty(offsets, true);
+                        return LogSlice.empty(offsets, reportedBytes);
                     }
                     int bytes = Math.min(available, Math.max(maxBytes, first.sizeBytes()));
                     // A reader would follow a damaged base offset in the slice. Reading all headers
@@ -187,7 +191,7 @@ final class LogReader {
                             segment,
                             offsets,
                             aborted,
-                            false,
+                            reportedBytes,
                             () -> watch.isTruncatedBelow(untilOffset));
                 }
             } finally {
@@ -196,7 +200,7 @@ final class LogReader {
                 }
             }
         }
-        return LogSlice.empty(offsets, false);
+        return LogSlice.empty(offsets, 0);
     }
 
     /// Returns everything from the end of an earlier read up to `untilPosition`, as if it were one

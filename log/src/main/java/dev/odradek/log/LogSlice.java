@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class LogSlice implements LogRead, FileRecords {
     public static final long UNKNOWN_OFFSET = -1;
 
+    /// The [#availableBytes] of a read that is too far behind the end of the log to count them.
+    public static final int BACKLOG_BYTES = Integer.MAX_VALUE;
+
     private final @Nullable FileLease lease;
     private final int position;
     private final int sizeBytes;
@@ -27,7 +30,7 @@ public final class LogSlice implements LogRead, FileRecords {
     private final @Nullable Segment segment;
     private final LogOffsets offsets;
     private final List<AbortedTransaction> abortedTransactions;
-    private final boolean firstBatchTooLarge;
+    private final int availableBytes;
     private final BooleanSupplier isTruncated;
 
     LogSlice(
@@ -38,7 +41,7 @@ public final class LogSlice implements LogRead, FileRecords {
             @Nullable Segment segment,
             LogOffsets offsets,
             List<AbortedTransaction> abortedTransactions,
-            boolean firstBatchTooLarge,
+            int availableBytes,
             BooleanSupplier isTruncated) {
         this.lease = lease;
         this.position = position;
@@ -47,21 +50,13 @@ public final class LogSlice implements LogRead, FileRecords {
         this.segment = segment;
         this.offsets = offsets;
         this.abortedTransactions = abortedTransactions;
-        this.firstBatchTooLarge = firstBatchTooLarge;
+        this.availableBytes = availableBytes;
         this.isTruncated = isTruncated;
     }
 
-    static LogSlice empty(LogOffsets offsets, boolean firstBatchTooLarge) {
+    static LogSlice empty(LogOffsets offsets, int availableBytes) {
         return new LogSlice(
-                null,
-                0,
-                0,
-                UNKNOWN_OFFSET,
-                null,
-                offsets,
-                List.of(),
-                firstBatchTooLarge,
-                () -> false);
+                null, 0, 0, UNKNOWN_OFFSET, null, offsets, List.of(), availableBytes, () -> false);
     }
 
     @Override
@@ -103,7 +98,14 @@ public final class LogSlice implements LogRead, FileRecords {
 
     /// Whether the slice is empty only because the first batch exceeds the requested size.
     public boolean firstBatchTooLarge() {
-        return firstBatchTooLarge;
+        return isEmpty() && availableBytes > 0;
+    }
+
+    /// Returns the bytes that exist from the requested batch up to the bound of the read, whether
+    /// or not they fit. Returns [#BACKLOG_BYTES] if a new segment or damage lies between them, or
+    /// if the read had no room at all; appends cannot add to such a read.
+    public int availableBytes() {
+        return availableBytes;
     }
 
     @Override
@@ -148,7 +150,7 @@ public final class LogSlice implements LogRead, FileRecords {
                         segment,
                         offsets,
                         abortedTransactions,
-                        false,
+                        availableBytes,
                         isTruncated);
     }
 

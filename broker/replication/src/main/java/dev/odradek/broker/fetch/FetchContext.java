@@ -90,6 +90,9 @@ sealed interface FetchContext {
     /// The number of partitions in the fetch, including those that [#partitions] omits.
     int size();
 
+    /// Returns the sum of the partitions' size limits, or `bytesMax` if that is less.
+    int capacityBytes(int bytesMax);
+
     /// The queue in which the request takes its turn, or null if the session is not pipelined.
     default @Nullable FetchPipeline pipeline() {
         return null;
@@ -142,6 +145,8 @@ sealed interface FetchContext {
     /// The result of reading one partition.
     ///
     /// @param source the partition that was read, or null if this broker does not host it
+    /// @param availableBytes the size of the records that the fetcher may read, whether or not they
+    ///   fit; see [LogSlice#availableBytes]
     /// @param remote set if the records are not available from remote storage yet
     /// @param paceMs for a paced replica, the time after which to read again, or 0 if it got
     ///   records
@@ -149,16 +154,22 @@ sealed interface FetchContext {
             SessionPartition partition,
             PartitionData data,
             @Nullable Partition source,
+            int availableBytes,
             RemoteRead.@Nullable Waiting remote,
             int paceMs) {
         static final int NOT_PACED = -1;
 
+        /// Creates a result that has not looked for records.
         PartitionRead(SessionPartition partition, PartitionData data, @Nullable Partition source) {
-            this(partition, data, source, null, NOT_PACED);
+            this(partition, data, source, 0, null, NOT_PACED);
+        }
+
+        PartitionRead awaiting(RemoteRead.Waiting download) {
+            return new PartitionRead(partition, data, source, availableBytes, download, paceMs);
         }
 
         PartitionRead paced(int waitMs) {
-            return new PartitionRead(partition, data, source, remote, waitMs);
+            return new PartitionRead(partition, data, source, availableBytes, remote, waitMs);
         }
 
         boolean hasRecords() {
@@ -201,6 +212,11 @@ sealed interface FetchContext {
         }
 
         @Override
+        public int capacityBytes(int bytesMax) {
+            return 0;
+        }
+
+        @Override
         public FetchResponse buildResponse(List<PartitionRead> reads, ReadBound bound) {
             return new FetchResponse().errorCode(error.code());
         }
@@ -218,6 +234,11 @@ sealed interface FetchContext {
         @Override
         default int size() {
             return all().size();
+        }
+
+        @Override
+        default int capacityBytes(int bytesMax) {
+            return SessionPartition.capacityBytes(all(), bytesMax);
         }
 
         @Override
@@ -275,6 +296,11 @@ sealed interface FetchContext {
         @Override
         public int size() {
             return session.size();
+        }
+
+        @Override
+        public int capacityBytes(int bytesMax) {
+            return session.capacityBytes(bytesMax);
         }
 
         @Override

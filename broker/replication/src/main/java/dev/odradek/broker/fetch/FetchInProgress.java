@@ -309,7 +309,7 @@ final class FetchInProgress implements PartitionListener {
                         : isOverTime() || canComplete(reads))) {
             respond(reads);
         } else {
-            park(reads.reads(), reads.bytes());
+            park(reads.reads(), reads.missingBytes());
             if (reads.isRemote()) {
                 awaitRemote(RemoteWaits.of(reads.reads()));
             }
@@ -359,8 +359,8 @@ final class FetchInProgress implements PartitionListener {
         remoteWaits.watch(waiting);
     }
 
-    private void park(List<PartitionRead> reads, int found) {
-        missingBytes.set(Math.max(1, (long) params.bytesMin() - found));
+    private void park(List<PartitionRead> reads, long missing) {
+        missingBytes.set(Math.max(1, missing));
         if (!context.watch(this, reads, params.bound())) {
             watched = sources(reads);
             watched.forEach(source -> source.watch(this, params.bound()));
@@ -438,7 +438,7 @@ final class FetchInProgress implements PartitionListener {
         LogOffsets now = source.log().offsets();
         boolean hasMore =
                 params.bound() == ReadBound.LOG_END
-                        ? !read.hasRecords()
+                        ? read.availableBytes() == 0
                                 && now.logEndOffset() > read.partition().position().sendOffset()
                         : now.highWatermark() > read.data().highWatermark()
                                 || now.lastStableOffset() > read.data().lastStableOffset();
@@ -476,9 +476,7 @@ final class FetchInProgress implements PartitionListener {
     }
 
     private boolean canComplete(PartitionReads reads) {
-        return context.isSuperseded()
-                || reads.bytes() >= params.bytesMin()
-                || hasUrgentResult(reads);
+        return context.isSuperseded() || reads.missingBytes() <= 0 || hasUrgentResult(reads);
     }
 
     /// A fetch without records waits for remote storage even beyond the client's maximum wait, as

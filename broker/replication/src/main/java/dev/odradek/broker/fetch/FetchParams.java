@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param bound the offset up to which the fetcher may read
 /// @param bytesMax the size limit of the whole response; a first batch may exceed it
-/// @param bytesMin the fetch waits while it has fewer bytes than this
+/// @param bytesMin the fetch waits while its partitions have fewer bytes than this. It is never
+///   more than a response can hold
 /// @param waitMsMax the maximum wait; 0 for no wait
 /// @param byTopicId whether topics are identified by topic ID
 /// @param isPipelined whether the fetch belongs to a [FetchPipeline]

@@ -120,6 +120,7 @@ public final class FetchService {
                         fetcher.isFollower(),
                         authorization.changeCount(),
                         clock.monotonicMs());
+        int bytesMax = Math.min(request.maxBytes(), limits.responseBytesMax());
         var params =
                 new FetchParams(
                         fetcher,

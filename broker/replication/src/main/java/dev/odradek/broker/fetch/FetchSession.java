@@ -173,6 +173,11 @@ final class FetchSession {
         return partitions.size();
     }
 
+    /// See [FetchContext#capacityBytes].
+    synchronized int capacityBytes(int bytesMax) {
+        return SessionPartition.capacityBytes(partitions.values(), bytesMax);
+    }
+
     /// Returns the estimated heap of a consumer's open session. That of a follower counts as 0,
     /// because the partitions of this broker bound it.
     synchronized long heapBytes() {

@@ -460,13 +460,16 @@ final class PartitionReader {
         } else {
             data.abortedTransactions(null);
         }
+        int availableBytes =
+                records instanceof LogSlice slice ? slice.availableBytes() : records.sizeBytes();
         if (records.sizeBytes() == 0) {
             records.release();
             data.records(BufferedRecords.EMPTY);
         } else {
             data.records(records);
         }
-        return new PartitionRead(requested, data, partition);
+        return new PartitionRead(
+                requested, data, partition, availableBytes, null, PartitionRead.NOT_PACED);
     }
 
     /// Returns the result for a partition whose records have not arrived from remote storage.
@@ -476,7 +479,7 @@ final class PartitionReader {
                 waiting.error() == ErrorCode.NONE
                         ? withheld(requested, offsets)
                         : failed(requested, waiting.error());
-        return new PartitionRead(requested, read.data(), null, waiting, PartitionRead.NOT_PACED);
+        return read.awaiting(waiting);
     }
 
     /// Returns the error that makes a follower restart from the remote tier (KIP-405). Unlike other

@@ -27,6 +27,7 @@ final class PartitionReads implements Runnable {
     private final boolean readsRecords;
     private final List<PartitionRead> reads;
     private int bytes;
+    private long availableBytes;
     private int misses;
     private boolean isRemote;
 
@@ -129,7 +130,8 @@ final class PartitionReads implements Runnable {
         reads.add(read);
         int sizeBytes = read.sizeBytes();
         bytes += sizeBytes;
-        if (sizeBytes == 0 && bytes > 0 && bytes >= params.bytesMin() && lackedSpace(read)) {
+        availableBytes += read.availableBytes();
+        if (sizeBytes == 0 && bytes > 0 && missingBytes() <= 0 && lackedSpace(read)) {
             misses++;
         }
         isRemote |=
@@ -185,6 +187,12 @@ final class PartitionReads implements Runnable {
     /// The total size of the records read so far, in bytes.
     int bytes() {
         return bytes;
+    }
+
+    /// The bytes that must still be appended to reach the fetch's minimum. Records that did not fit
+    /// count too: a fetcher that is behind gains nothing by waiting.
+    long missingBytes() {
+        return params.bytesMin() - availableBytes;
     }
 
     /// Releases all results.

@@ -121,6 +121,19 @@ final class SessionPartition {
         }
     }
 
+    /// See [FetchContext#capacityBytes]. Usually visits one partition.
+    static int capacityBytes(Iterable<SessionPartition> partitions, int bytesMax) {
+        long sumBytes = 0;
+        for (SessionPartition partition : partitions) {
+            // Even a limit of 0 admits a first batch.
+            sumBytes += Math.max(1, partition.position.bytesMax());
+            if (sumBytes >= bytesMax) {
+                return bytesMax;
+            }
+        }
+        return (int) sumBytes;
+    }
+
     /// Whether the partition is among the [ChangedPartitions] of its session.
     boolean isListed() {
         return isListed;

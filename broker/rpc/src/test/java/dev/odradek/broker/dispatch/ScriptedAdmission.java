@@ -5,6 +5,9 @@ public final class ScriptedAdmission implements FetchAdmission {
     public State state = State.AVAILABLE;
     public int chargedBytes;
 
+    /// The number of calls of [#isDenied], which each pass over a fetch's partitions makes once.
+    public int checks;
+
     /// Whether and when the quota is exhausted.
     public enum State {
         AVAILABLE,
@@ -14,6 +17,7 @@ public final class ScriptedAdmission implements FetchAdmission {
 
     @Override
     public boolean isDenied() {
+        checks++;
         return state == State.EXHAUSTED;
     }
 

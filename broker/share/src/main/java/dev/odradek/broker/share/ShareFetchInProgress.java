@@ -53,6 +53,7 @@ final class ShareFetchInProgress implements ShareReader {
     private int next;
     private long foundRecords;
     private int foundBytes;
+    private long availableBytes;
     private @Nullable ScheduledTask timer;
     // The number of partitions that had already failed when the wait began. Their errors do not
     // complete the fetch early, because the client would then retry in a tight loop.
@@ -147,6 +148,7 @@ final class ShareFetchInProgress implements ShareReader {
         next = 0;
         foundRecords = 0;
         foundBytes = 0;
+        availableBytes = 0;
         if (limits.admission().isDenied()) {
             completeWithoutRecords();
         } else {
@@ -185,6 +187,7 @@ final class ShareFetchInProgress implements ShareReader {
                     this, limits.acquireLimits(), limits.bytesMax() - foundBytes, foundBytes == 0);
             foundRecords += each.recordCount();
             foundBytes += each.sizeBytes();
+            availableBytes += each.availableBytes();
             next++;
         }
     }
@@ -265,13 +268,16 @@ final class ShareFetchInProgress implements ShareReader {
         return failed == reads.size() || (timer != null && failed > initialFailures);
     }
 
-    /// Without a minimum size, an empty response is enough, but only if it shows that there were no
-    /// records to acquire.
+    /// Records that did not fit count toward the minimum size. Without one, an empty response is
+    /// enough, but only if it shows that there were no records to acquire.
     private boolean hasEnough() {
-        return foundBytes >= limits.bytesMin()
-                && (foundBytes > 0
-                        || (isAnyOpen()
-                                && reads.stream().noneMatch(SharePartitionRead::isPending)));
+        if (foundBytes > 0) {
+            return availableBytes >= limits.bytesMin()
+                    || foundRecords >= limits.acquireLimits().recordsMax();
+        }
+        return limits.bytesMin() <= 0
+                && isAnyOpen()
+                && reads.stream().noneMatch(SharePartitionRead::isPending);
     }
 
     private boolean isAnyOpen() {

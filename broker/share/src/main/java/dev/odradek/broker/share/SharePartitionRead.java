@@ -49,6 +49,7 @@ final class SharePartitionRead {
     private @Nullable ReleasableRecords slice;
     // Set if the last read found that its records have not arrived from remote storage.
     private RemoteRead.@Nullable Waiting remote;
+    private int availableBytes;
     private FetchedBatches batches = new FetchedBatches();
     private List<AcquiredRecords> acquired = List.of();
 
@@ -111,6 +112,11 @@ final class SharePartitionRead {
         return slice == null ? 0 : slice.sizeBytes();
     }
 
+    /// See [LogSlice#availableBytes]. Remote records are a backlog.
+    int availableBytes() {
+        return availableBytes;
+    }
+
     /// Returns the number of records read, most of which can be acquired.
     long recordCount() {
         return batches.isEmpty() || turn == null
@@ -142,6 +148,7 @@ final class SharePartitionRead {
     void read(ShareReader reader, AcquireLimits limits, int bytesMax, boolean atLeastOneBatch) {
         SharePartition shared = source;
         isSkipped = false;
+        availableBytes = 0;
         remote = null;
         if (shared == null || error != ErrorCode.NONE) {
             return;
@@ -202,6 +209,7 @@ final class SharePartitionRead {
                         shared.partition(), offset, limit, turn.bound(), atLeastOneBatch)) {
                     case RemoteRead.Found found -> {
                         slice = found.records();
+                        availableBytes = LogSlice.BACKLOG_BYTES;
                         batches = scan(found, turn, limits);
                     }
                     case RemoteRead.Empty _ -> {}
@@ -211,8 +219,12 @@ final class SharePartitionRead {
                     }
                 }
             }
-            case LogSlice found when found.isEmpty() -> found.release();
+            case LogSlice found when found.isEmpty() -> {
+                availableBytes = found.availableBytes();
+                found.release();
+            }
             case LogSlice found -> {
+                availableBytes = found.availableBytes();
                 boolean isKept = false;
                 try {
                     batches = scan(found, turn, limits);

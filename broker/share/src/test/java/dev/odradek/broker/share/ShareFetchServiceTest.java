@@ -652,6 +652,26 @@ class ShareFetchServiceTest {
     }
 
     @Test
+    void doesNotWaitForMinBytesWithMaxRecords() {
+        append(batch("a", "b"));
+
+        var fetch = member("m1").fetch(fetchRequest(2, 500).minBytes(100_000));
+
+        assertThat(acquired(complete(fetch))).containsExactly("0-1/1");
+    }
+
+    @Test
+    void doesNotWaitForMinBytesAtEndOfOldSegment() {
+        append(batch("a"));
+        partition.log().roll();
+        append(batch("b"));
+
+        var fetch = member("m1").fetch(fetchRequest(10, 500).minBytes(100_000));
+
+        assertThat(acquired(complete(fetch))).containsExactly("0-0/1");
+    }
+
+    @Test
     void respondsToAcknowledgementAfterStateIsWritten() {
         append(batch("a", "b", "c"));
         ShareMember member = member("m1");
