@@ -12,7 +12,8 @@ import dev.odradek.wire.record.RecordCursor;
 import dev.odradek.wire.record.ValidationRules;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that consumers and the cleaner can read the records of copied batches.
+/// Checks that the records of copied batches can be read. Decompression would triple the cost of a
+/// copy, so compressed records are checked only if the cleaner will need them.
 ///
 /// The topic's rules for producers do not apply, because the source may have had others: any size,
 /// timestamp or missing key is accepted. So are the records that this broker cannot decompress,
@@ -44,7 +45,7 @@ final class CopiedRecords {
         if (batch.isControl() && !isMarker(batch)) {
             return "is a control batch, but not a valid transaction marker";
         }
-        if (!areChecked) {
+        if (!areChecked || (batch.isCompressed() && !isCompacted)) {
             return null;
         }
         try (RecordCursor records = cursor.openSkipping(batch)) {

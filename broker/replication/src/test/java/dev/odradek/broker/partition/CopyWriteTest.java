@@ -214,6 +214,7 @@ class CopyWriteTest {
 
     @Test
     void acceptsBatchesAboveTheDecompressionLimitButFewAtATime() {
+        enableCompaction();
         var value = new byte[1 << 20];
         ByteBuf large =
                 built(
@@ -236,8 +237,7 @@ class CopyWriteTest {
                         edited(
                                 batch("a", "b"),
                                 bytes -> bytes.setInt(BatchLayout.HEADER_BYTES - Integer.BYTES, 1)),
-                        edited(batch("a"), bytes -> bytes.setByte(BatchLayout.HEADER_BYTES, 100)),
-                        withAttributes(Compression.GZIP.id()));
+                        edited(batch("a"), bytes -> bytes.setByte(BatchLayout.HEADER_BYTES, 100)));
 
         for (ByteBuf each : malformed) {
             assertThat(copy(0, batch("a"), at(1, each)).message()).contains("malformed records");
@@ -248,15 +248,30 @@ class CopyWriteTest {
         assertThat(copy(0, withFirstDelta(2)).error()).isEqualTo(ErrorCode.NONE);
     }
 
-    @Test
-    void rejectsRepeatedOffsetsOnlyIfTheyWouldStopTheCleaner() {
-        assertThat(copy(0, withFirstDelta(1)).error()).isEqualTo(ErrorCode.NONE);
-
+    private void enableCompaction() {
         partition
                 .log()
                 .reconfigure(
                         LogConfig.defaults()
                                 .with(new CompactionConfig(true, 0, 0, Long.MAX_VALUE, 0.5)));
+    }
+
+    @Test
+    void decompressesOnlyForTheCleaner() {
+        ByteBuf undecodable = withAttributes(Compression.GZIP.id());
+        assertThat(copy(0, undecodable).error()).isEqualTo(ErrorCode.NONE);
+
+        enableCompaction();
+
+        long end = partition.log().logEndOffset();
+        assertThat(copy(end, at(end, undecodable)).message()).contains("malformed records");
+    }
+
+    @Test
+    void rejectsRepeatedOffsetsOnlyIfTheyWouldStopTheCleaner() {
+        assertThat(copy(0, withFirstDelta(1)).error()).isEqualTo(ErrorCode.NONE);
+
+        enableCompaction();
         assertThat(copy(2, at(2, withFirstDelta(1))).message()).contains("offset delta 1");
         assertThat(copy(2, at(2, batch("without a key"))).error()).isEqualTo(ErrorCode.NONE);
     }
