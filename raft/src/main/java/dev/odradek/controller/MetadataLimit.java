@@ -6,6 +6,7 @@ import dev.odradek.base.text.LogText;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.MetadataRoom;
 import dev.odradek.metadata.MetadataWeight;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.Api;
@@ -30,23 +31,15 @@ final class MetadataLimit {
     /// Tokens need no permission, so those of one user get only a part of the limit.
     private static final int TOKEN_SHARES = 16;
 
-    private static final long UNKNOWN = -1;
-
-    /// The last measurement, plus all additions since. It saves measuring while the limit is far.
-    private long boundBytes = UNKNOWN;
-
-    private long measuredOffset = UNKNOWN;
+    private final MetadataRoom room = new MetadataRoom();
 
     void onAppended(ClusterImage before, List<VersionedRecord> records) {
-        if (boundBytes != UNKNOWN) {
-            boundBytes += MetadataWeight.added(before, records);
-        }
+        room.add(() -> MetadataWeight.added(before, records));
     }
 
     /// Forgets the measurement, because another controller may change the metadata.
     void onDeactivated() {
-        boundBytes = UNKNOWN;
-        measuredOffset = UNKNOWN;
+        room.forget();
     }
 
     /// Returns the decision, or an error in its place.
@@ -93,18 +86,7 @@ final class MetadataLimit {
                             + " odradek.metadata.max.bytes. Expire some of them, or raise that setting")
                     .formatted(limitBytes / TOKEN_SHARES);
         }
-        long offset = image.provenance().offset();
-        if (boundBytes == UNKNOWN
-                || (boundBytes + addedBytes > limitBytes && offset != measuredOffset)) {
-            boundBytes = MetadataWeight.of(image);
-            measuredOffset = offset;
-        }
-        return boundBytes + addedBytes <= limitBytes
-                ? null
-                : ("The cluster's topics, configs and tokens would take %d bytes of a node's heap,"
-                                + " and odradek.metadata.max.bytes is %d. Delete some of them, raise"
-                                + " that setting, or use a principal with Alter on the cluster")
-                        .formatted(boundBytes + addedBytes, limitBytes);
+        return room.excess(image, addedBytes, limitBytes);
     }
 
     private static void explain(Message response, String message) {

@@ -5,29 +5,60 @@ import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.SecuritySettings;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.MetadataRoom;
 import dev.odradek.metadata.MetadataWeight;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopicConfig;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /// Applies `odradek.metadata.max.bytes` to automatic topics and those of Streams groups. The
 /// controller cannot, because the broker requests these topics in its own name.
 ///
 /// Thread-safe.
 final class AutoCreationLimit {
-    /// The image is measured again when the number of topics has changed by this fraction.
+    /// Other brokers create topics too, so the image is measured again when their number has
+    /// changed by this fraction.
     private static final int CHANGE_DIVISOR = 64;
 
-    private long measuredOffset = Long.MIN_VALUE;
+    private final MetadataRoom room = new MetadataRoom();
     private int measuredTopics;
-
-    /// The last measurement, plus the topics that this broker has requested since.
-    private long knownBytes;
-
     private long pendingBytes;
 
+    /// The outcome of [#reserve].
+    sealed interface Outcome {}
+
+    /// @param onResponse must run once, when the controller has responded. A failed request counts
+    ///   until the next measurement
+    record Reserved(Runnable onResponse) implements Outcome {}
+
+    record Rejected(String reason) implements Outcome {}
+
+    synchronized Outcome reserve(
+            ClusterImage image, BrokerConfig config, List<CreatableTopic> topics) {
+        if (config.get(SecuritySettings.AUTHORIZER_CLASS_NAME).isEmpty()) {
+            return new Reserved(() -> {});
+        }
+        int count = image.topics().size();
+        if (Math.abs(count - measuredTopics) > count / CHANGE_DIVISOR) {
+            measuredTopics = count;
+            room.forget();
+        }
+        long bytes = topics.stream().mapToLong(topic -> weigh(topic, config)).sum();
+        long limitBytes = MetadataWeight.limitBytes(config.get(OwnSettings.METADATA_MAX_BYTES));
+        if (room.excess(image, pendingBytes + bytes, limitBytes) instanceof String excess) {
+            return new Rejected(excess);
+        }
+        pendingBytes += bytes;
+        return new Reserved(() -> onResponse(bytes));
+    }
+
+    private synchronized void onResponse(long bytes) {
+        pendingBytes -= bytes;
+        room.add(() -> bytes);
+    }
+
     /// Returns an upper bound for the weight that a topic adds.
-    static long weigh(CreatableTopic topic, BrokerConfig config) {
+    private static long weigh(CreatableTopic topic, BrokerConfig config) {
         long bytes =
                 MetadataWeight.ofTopic(
                         topic.numPartitions() > 0
@@ -37,38 +68,5 @@ final class AutoCreationLimit {
             bytes += MetadataWeight.ofConfig(topic.name(), each.value());
         }
         return bytes;
-    }
-
-    /// Reserves room until [#onCompleted].
-    ///
-    /// @return why the metadata has no room, or null on success
-    synchronized @Nullable String reserve(ClusterImage image, BrokerConfig config, long bytes) {
-        if (!config.get(SecuritySettings.AUTHORIZER_CLASS_NAME).isEmpty()) {
-            long limitBytes = MetadataWeight.limitBytes(config.get(OwnSettings.METADATA_MAX_BYTES));
-            long roomBytes = limitBytes - pendingBytes - bytes;
-            int topics = image.topics().size();
-            if (image.provenance().offset() != measuredOffset
-                    && (knownBytes > roomBytes
-                            || Math.abs(topics - measuredTopics) > topics / CHANGE_DIVISOR)) {
-                measuredOffset = image.provenance().offset();
-                measuredTopics = topics;
-                knownBytes = MetadataWeight.of(image);
-            }
-            if (knownBytes > roomBytes) {
-                return ("the cluster's topics, configs and tokens would take over %d bytes of the heap,"
-                                + " which is odradek.metadata.max.bytes. Delete some of them, or raise"
-                                + " that setting")
-                        .formatted(limitBytes);
-            }
-        }
-        pendingBytes += bytes;
-        return null;
-    }
-
-    /// Called when the controller has responded. A failed request counts until the next
-    /// measurement.
-    synchronized void onCompleted(long bytes) {
-        pendingBytes -= bytes;
-        knownBytes += bytes;
     }
 }

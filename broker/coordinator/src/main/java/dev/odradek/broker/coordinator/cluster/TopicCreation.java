@@ -9,6 +9,8 @@ import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.coordinator.CoordinatorDirectory;
 import dev.odradek.broker.coordinator.CoordinatorType;
+import dev.odradek.broker.coordinator.cluster.AutoCreationLimit.Rejected;
+import dev.odradek.broker.coordinator.cluster.AutoCreationLimit.Reserved;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataCache;
 import dev.odradek.metadata.BrokerRegistration;
@@ -23,6 +25,7 @@ import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.CreateTopicsResponse;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,7 +48,7 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
     /// Each response lists all configs of its topic, so the number of requests is bounded.
     private static final int IN_FLIGHT_MAX = 500;
 
-    private record Queued(CreatableTopic topic, long bytes) {}
+    private record Queued(CreatableTopic topic, Reserved room) {}
 
     private final MetadataCache cluster;
     private final LiveConfig config;
@@ -98,24 +101,27 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
             return;
         }
         CreatableTopic topic = autoCreatedTopic(name);
-        long bytes = AutoCreationLimit.weigh(topic, config.current());
-        if (limit.reserve(cluster.image(), config.current(), bytes) instanceof String excess) {
-            requested.remove(name);
-            failureLog.warn(() -> "Auto topic creation failed for %s: %s".formatted(name, excess));
-            return;
+        switch (limit.reserve(cluster.image(), config.current(), List.of(topic))) {
+            case Rejected(String reason) -> {
+                requested.remove(name);
+                failureLog.warn(
+                        () -> "Auto topic creation failed for %s: %s".formatted(name, reason));
+            }
+            case Reserved room -> {
+                synchronized (queued) {
+                    queued.add(new Queued(topic, room));
+                }
+                sendQueued();
+            }
         }
-        synchronized (queued) {
-            queued.add(new Queued(topic, bytes));
-        }
-        sendQueued();
     }
 
     private void sendQueued() {
-        while (nextQueued() instanceof Queued(CreatableTopic topic, long bytes)) {
+        while (nextQueued() instanceof Queued(CreatableTopic topic, Reserved room)) {
             send(
                     topic,
                     () -> {
-                        limit.onCompleted(bytes);
+                        room.onResponse().run();
                         synchronized (queued) {
                             inFlight--;
                         }
@@ -136,25 +142,22 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
 
     /// Creates the internal topics of a Streams group, if the metadata has room for them.
     void createForGroup(CreateTopicsRequest request, Consumer<CreateTopicsResponse> onResponse) {
-        BrokerConfig current = config.current();
-        long bytes =
-                request.topics().stream()
-                        .mapToLong(topic -> AutoCreationLimit.weigh(topic, current))
-                        .sum();
-        if (limit.reserve(cluster.image(), current, bytes) instanceof String excess) {
-            CreateTopicsResponse response =
-                    Apis.CREATE_TOPICS.errorReply(
-                            request, request.highestVersion(), ErrorCode.POLICY_VIOLATION);
-            response.topics().forEach(topic -> topic.errorMessage(excess));
-            onResponse.accept(response);
-            return;
+        switch (limit.reserve(cluster.image(), config.current(), request.topics())) {
+            case Rejected(String reason) -> {
+                CreateTopicsResponse response =
+                        Apis.CREATE_TOPICS.errorReply(
+                                request, request.highestVersion(), ErrorCode.POLICY_VIOLATION);
+                response.topics().forEach(topic -> topic.errorMessage(reason));
+                onResponse.accept(response);
+            }
+            case Reserved room ->
+                    controller.accept(
+                            request,
+                            response -> {
+                                room.onResponse().run();
+                                onResponse.accept(response);
+                            });
         }
-        controller.accept(
-                request,
-                response -> {
-                    limit.onCompleted(bytes);
-                    onResponse.accept(response);
-                });
     }
 
     /// Returns the definition of an auto-created topic. Defaults that are explicitly set on this
