@@ -49,7 +49,10 @@ final class LargeResponseSlot implements ResponseSlot {
             }
             slot.respond(response);
             // A local call leaves the charge in place.
-            afterDelivery(response::releaseCharge);
+            afterDelivery(() -> {
+                response.releaseCharge();
+                build.turn().end();
+            });
         });
     }
 
@@ -57,25 +60,20 @@ final class LargeResponseSlot implements ResponseSlot {
     public void completeWithoutResponse() {
         build.charge().release();
         slot.completeWithoutResponse();
-        afterDelivery(() -> {});
+        afterDelivery(build.turn()::end);
     }
 
     @Override
     public void close(CloseReason reason, String detail) {
         build.charge().release();
         slot.close(reason, detail);
-        afterDelivery(() -> {});
+        afterDelivery(build.turn()::end);
     }
 
-    /// Runs a task and ends the turn on the event loop, after the task that delivers the response.
+    /// Runs a task on the event loop, after the task that delivers the response.
     private void afterDelivery(Runnable task) {
-        Runnable finish =
-                () -> {
-                    task.run();
-                    build.turn().end();
-                };
-        if (!loop.tryExecute(finish)) {
-            finish.run();
+        if (!loop.tryExecute(task)) {
+            task.run();
         }
     }
 }

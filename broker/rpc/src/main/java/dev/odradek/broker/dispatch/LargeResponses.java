@@ -6,6 +6,7 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.heap.ConnectionHeap;
 import dev.odradek.broker.dispatch.heap.HeapCharge;
+import dev.odradek.broker.dispatch.heap.RequestWeight;
 import dev.odradek.wire.ApiKey;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,10 +26,8 @@ public final class LargeResponses implements AutoCloseable {
     /// Metadata for 100,000 partitions takes about 20 MiB while it is built and encoded.
     private static final long HEAP_BYTES_PER_BUILD = 128L * 1024 * 1024;
 
-    private static final long BYTES_PER_ENTRY = 200;
-
     /// The entries of all builds take an eighth of the heap.
-    private static final long HEAP_BYTES_PER_ENTRY = 8 * BYTES_PER_ENTRY;
+    private static final long HEAP_BYTES_PER_ENTRY = 8 * RequestWeight.BYTES_PER_ENTRY;
 
     /// A consumer names one key, and must never wait for the request of a tool that names all.
     static final int KEYS_AT_ONCE_MAX = 8;
@@ -59,7 +58,7 @@ public final class LargeResponses implements AutoCloseable {
 
     void build(ConnectionHeap heap, long entries, Consumer<Build> start) {
         HeapCharge charge = heap.forResponse();
-        long bytes = Math.min(entries * BYTES_PER_ENTRY, charge.claimBytesMax());
+        long bytes = Math.min(entries * RequestWeight.BYTES_PER_ENTRY, charge.claimBytesMax());
         submit(builds, entries, charge, bytes, start);
     }
 

@@ -124,6 +124,10 @@ public final class OutgoingResponse {
             return null;
         }
         Footprint footprint = footprint();
+        if (footprint == null) {
+            charge.set(objects);
+            return null;
+        }
         // The footprint counts shared objects repeatedly.
         long objectBytes =
                 objects.bytes() == 0
@@ -158,6 +162,9 @@ public final class OutgoingResponse {
             return null;
         }
         Footprint footprint = footprint();
+        if (footprint == null) {
+            return null;
+        }
         if (footprint.encodedBytes() > bytesMax) {
             return tooLarge(bytesMax);
         }
@@ -166,12 +173,12 @@ public final class OutgoingResponse {
                 : objects.describeShortage(footprint.objectBytes());
     }
 
-    /// A body that cannot be measured counts as empty. Encoding it fails too, which is reported.
-    private Footprint footprint() {
+    /// Returns null for a malformed body. [#encode] then fails too, and its caller reports that.
+    private @Nullable Footprint footprint() {
         try {
             return Footprint.of(body);
         } catch (RuntimeException | LinkageError | VirtualMachineError _) {
-            return Footprint.of(new ResponseHeader());
+            return null;
         }
     }
 

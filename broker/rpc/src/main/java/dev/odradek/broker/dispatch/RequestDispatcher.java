@@ -157,6 +157,7 @@ public final class RequestDispatcher {
                             + oldClientHint(route.handler().api(), version, connection, frame));
             return;
         }
+        // Forwarded requests and those of the console have no pipeline, which would have done this.
         connection.limitHeap(heap);
         int frameStart = frame.readerIndex();
         try {

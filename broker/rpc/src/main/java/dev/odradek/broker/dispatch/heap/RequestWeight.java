@@ -6,8 +6,10 @@ import dev.odradek.wire.codec.MessageReader;
 /// is parsed. Besides the request's objects, that includes the copies that handlers and error
 /// messages make, and an entry of the response for each entry of a list.
 public final class RequestWeight implements MessageReader.Allocations {
+    /// The heap of one entry of a response, such as a partition, while it is built and encoded.
+    public static final long BYTES_PER_ENTRY = 200;
+
     private static final int COPIES = 3;
-    private static final int BYTES_PER_ENTRY = 200;
 
     private final HeapCharge charge;
     private final long bytesMax;
@@ -39,7 +41,7 @@ public final class RequestWeight implements MessageReader.Allocations {
     /// @throws NoRoomException if the request must wait, or is too large
     @Override
     public void add(long objectBytes, int entries) {
-        growTo(bytes + COPIES * objectBytes + (long) BYTES_PER_ENTRY * entries);
+        growTo(bytes + COPIES * objectBytes + BYTES_PER_ENTRY * entries);
     }
 
     /// Sets the charge to the weight of the parsed request.
