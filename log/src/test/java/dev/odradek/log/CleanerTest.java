@@ -237,6 +237,20 @@ final class CleanerTest {
     }
 
     @Test
+    void removesAbortedRecordsNearTheHighestOffset() throws IOException {
+        var _ = log.appendAsFollower(batch().offset(Long.MAX_VALUE - 100).epoch(0).pairs("a=kept"));
+        append(
+                log,
+                batch().producer(7, 0, 0).transactional().pairs("a=aborted"),
+                batch().producer(7, 0, -1).marker(false, 1));
+        log.roll();
+
+        clean(node);
+
+        assertThat(pairs(log)).containsExactly("a=kept");
+    }
+
+    @Test
     void removesAbortedRecordsImmediatelyAndMarkerAtDeleteHorizon() throws IOException {
         node.wallMs.set(50_000);
         append(

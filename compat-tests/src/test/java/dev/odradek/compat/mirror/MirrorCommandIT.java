@@ -207,6 +207,20 @@ class MirrorCommandIT {
     }
 
     @Test
+    void stopsNothingWithoutPermissionOnCluster() throws Exception {
+        produce(target, "guarded", 1);
+        allow(
+                target,
+                "guest",
+                new ResourcePattern(ResourceType.TOPIC, "guarded", PatternType.LITERAL),
+                "all");
+        writeClient("target-guest", target, "guest", Map.of());
+
+        assertThat(mirror(1, "--target target-guest stop --now --topics guarded"))
+                .contains("No mirror was stopped", "needs the permission ALTER on the cluster");
+    }
+
+    @Test
     void addsOnlyMissingAcls() {
         assertThat(mirror(0, BOTH + "acls --dry-run")).contains("ACLs missing: 5");
         assertThat(mirror(0, BOTH + "acls"))
@@ -322,6 +336,12 @@ class MirrorCommandIT {
                         type,
                         type == ResourceType.CLUSTER ? "kafka-cluster" : "*",
                         PatternType.LITERAL);
+        allow(node, user, resource, operations);
+    }
+
+    private static void allow(
+            Node node, String user, ResourcePattern resource, String... operations)
+            throws Exception {
         try (Admin admin = admin(node)) {
             for (String operation : operations) {
                 var entry =

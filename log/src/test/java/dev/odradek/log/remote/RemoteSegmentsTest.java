@@ -25,6 +25,13 @@ class RemoteSegmentsTest {
     }
 
     @Test
+    void findsASegmentNearTheHighestOffset() {
+        RemoteSegment last = segment(Long.MAX_VALUE - 100, Long.MAX_VALUE - 10);
+
+        assertThat(of(last).finishedAt(Long.MAX_VALUE - 20)).containsExactly(last);
+    }
+
+    @Test
     void prefersACompleteSegment() {
         RemoteSegment complete = segment(100, 249, epochs(100, 150).entries());
 
