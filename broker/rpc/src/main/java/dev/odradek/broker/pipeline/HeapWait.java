@@ -35,8 +35,10 @@ final class HeapWait {
         }
     }
 
+    /// Opens the gate at once, because the frames that have arrived can only be passed on now.
     void onClosed() {
         isClosed = true;
+        gate.lift(ReadGate.Hold.HEAP);
         if (waiting != null) {
             lastAttempt(waiting);
         }
@@ -49,7 +51,6 @@ final class HeapWait {
         request.requestCharge().release();
         if (!request.requestCharge().tryHold(last.bytes()) || !loop.tryExecute(() -> end(last))) {
             waiting = null;
-            gate.lift(ReadGate.Hold.HEAP);
             request.close(CloseReason.MEMORY, "the heap has no room for a request");
         }
     }
