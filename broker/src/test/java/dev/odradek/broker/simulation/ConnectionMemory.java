@@ -1,7 +1,9 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.heap.ConnectionHeap;
+import dev.odradek.broker.dispatch.heap.HeapCharge;
 import dev.odradek.broker.dispatch.heap.NodeHeap;
 import dev.odradek.broker.net.response.ResponseBudget;
 import dev.odradek.broker.pipeline.RequestBudget;
@@ -17,15 +19,35 @@ final class ConnectionMemory extends AbstractByteBufAllocator implements Request
 
     private static final long HEAP_BYTES = 1L << 30;
 
+    private static final long RIVAL_MS = 200;
+
     private final ResponseBudget responses = new ResponseBudget(RESPONSE_BYTES);
     private final NodeHeap nodeHeap = NodeHeap.of(HEAP_BYTES);
     private final ConnectionHeap heap;
+    private final TaskQueue loop;
+
+    /// The requests of the same user on other connections.
+    private final HeapCharge rival;
+
     private long requestBytes;
     private int buffers;
 
     ConnectionMemory(ConnectionState connection) {
         connection.limitHeap(nodeHeap);
         heap = connection.heap();
+        loop = connection.loop();
+        rival = heap.forRequest();
+    }
+
+    /// Leaves the user no heap for requests for a while, unless it is already using some.
+    void exhaustRequestShare() {
+        if (rival.bytes() == 0 && rival.tryClaim(rival.claimBytesMax())) {
+            loop.schedule(RIVAL_MS, rival::release);
+        }
+    }
+
+    boolean exceedsRequestShare() {
+        return nodeHeap.requests().usedBytes() > rival.claimBytesMax();
     }
 
     ResponseBudget responseBudget() {
@@ -41,7 +63,7 @@ final class ConnectionMemory extends AbstractByteBufAllocator implements Request
     }
 
     private long requestHeapBytes() {
-        return heap.requestAllowanceBytes() + nodeHeap.requests().usedBytes();
+        return heap.requestAllowanceBytes() + nodeHeap.requests().usedBytes() - rival.bytes();
     }
 
     /// Responses take heap while they are built, and while they wait for earlier ones.

@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
@@ -7,8 +8,11 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.DeleteTopicsRequest;
 import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.ProduceRequest;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -23,6 +27,11 @@ final class GreedyRequests {
     private static final short LENIENT_CREATE_VERSION = 5;
 
     private static final short DELETE_VERSION = 5;
+    private static final short METADATA_VERSION = 4;
+
+    /// So many entries exceed the heap that a connection may take without asking.
+    private static final int HEAVY_ENTRIES = 1_000;
+
     private static final int TIMEOUT_MS = 1_000;
 
     private final ClusterClient client;
@@ -55,16 +64,38 @@ final class GreedyRequests {
         return new ClientBatch(null, -1, (short) -1, -1, 0, 1).request(PARTITION, client);
     }
 
-    /// Reads from the start of the log, after waiting for more bytes than there are.
+    /// Reads from the start of the log, after waiting for more bytes than there are. A partition
+    /// that does not exist gives the response room for those.
     void fetch(int maxBytes, int waitMs) {
         var topic = new FetchRequest.FetchTopic().topic(PARTITION.topic());
         topic.partitions().add(new FetchRequest.FetchPartition().partitionMaxBytes(maxBytes));
+        topic.partitions()
+                .add(
+                        new FetchRequest.FetchPartition()
+                                .partition(1)
+                                .partitionMaxBytes(Integer.MAX_VALUE));
         var request =
                 new FetchRequest()
                         .minBytes(Integer.MAX_VALUE)
                         .maxWaitMs(waitMs)
                         .topics(List.of(topic));
         connection.send(Apis.FETCH, FETCH_VERSION, request, onResponse);
+    }
+
+    /// Sends a request that is small on the wire, but needs its user's share of the heap.
+    void sendHeavy() {
+        var topic = new MetadataRequest.MetadataRequestTopic().name(PARTITION.topic());
+        var request =
+                new MetadataRequest()
+                        .allowAutoTopicCreation(false)
+                        .topics(Collections.nCopies(HEAVY_ENTRIES, topic));
+        connection.send(Apis.METADATA, METADATA_VERSION, request, onResponse);
+    }
+
+    /// Whether a frame comes from [#sendHeavy].
+    static boolean isHeavy(ByteBuf frame) {
+        return frame.getShort(frame.readerIndex()) == ApiKey.METADATA.id()
+                && frame.readableBytes() > HEAVY_ENTRIES * PARTITION.topic().length();
     }
 
     void createAndDeleteTopic(String name, boolean isStrict) {

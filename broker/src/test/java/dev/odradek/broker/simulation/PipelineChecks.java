@@ -41,6 +41,9 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
     /// A connection without requests in flight holds no buffer and no part of a budget.
     static final NamedInvariant MEMORY_RETURNED = NamedInvariant.of("ConnectionMemoryReturned");
 
+    /// No request of an open connection starts while its user has no heap for it.
+    static final NamedInvariant HEAP_SHARE_HOLDS = NamedInvariant.of("HeapShareHolds");
+
     /// A client that has kept up with its responses may disconnect after its last request, as a
     /// producer with acks=0 does.
     static final NamedInvariant RECEIVED_REQUESTS_READ = NamedInvariant.of("ReceivedRequestsRead");
@@ -81,6 +84,7 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
         private final ByteBuf frame;
         private final int correlationId;
         private String clientId = "";
+        private boolean hasBegun;
 
         private Request(
                 RequestPipeline<Request> pipeline,
@@ -99,6 +103,12 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
                 checkStart(this);
                 frames.hold(this, frame, request);
             }
+        }
+
+        @Override
+        public void awaitHeap(long bytes) {
+            checkBegin(this);
+            super.awaitHeap(bytes);
         }
 
         @Override
@@ -127,6 +137,9 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
     @Override
     public void onReceived(Request request) {
         checkMemory();
+        if (GreedyRequests.isHeavy(request.frame)) {
+            memory.exhaustRequestShare();
+        }
         inFlight.add(request);
         outstanding++;
         if (outstanding > RequestPipeline.MAX_OUTSTANDING && isOpen()) {
@@ -135,6 +148,18 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
     }
 
     private void checkStart(Request request) {
+        checkBegin(request);
+        if (memory.exceedsRequestShare() && isOpen()) {
+            report(HEAP_SHARE_HOLDS, request + " starts although the connection holds " + memory);
+        }
+    }
+
+    /// A request begins with the first attempt to parse it.
+    private void checkBegin(Request request) {
+        if (request.hasBegun) {
+            return;
+        }
+        request.hasBegun = true;
         for (Request earlier : inFlight) {
             if (earlier.equals(request)) {
                 break;

@@ -13,6 +13,8 @@ import java.util.List;
 final class PlantedPipelineBugs {
     private static final String PIPELINE = "broker.pipeline.RequestPipeline";
     private static final String OUTSTANDING = "broker.pipeline.OutstandingRequests";
+    private static final String HEAP_WAIT = "broker.pipeline.HeapWait";
+    private static final String WEIGHT = "broker.dispatch.heap.RequestWeight";
     private static final String PLANTED = "broker.pipeline.PlantedPipeline#";
 
     static final List<PlantedBug> ALL =
@@ -23,7 +25,7 @@ final class PlantedPipelineBugs {
                             .plantedBy(
                                     dropCall("log.LogSlice", "isTruncated", "getAsBoolean"),
                                     dropCall("broker.replica.FetchedEpochs", "acceptable", "next"))
-                            .foundBy(ReplicaContents.LOGS_MATCH, 37, LONG),
+                            .foundBy(ReplicaContents.LOGS_MATCH, 50, LONG),
                     bug(119, "RESPONSES_OVERTAKE")
                             .describedAs("A response leaves before those of earlier requests")
                             .plantedBy(replaceCall(OUTSTANDING, "add", "add", PLANTED + "addFirst"))
@@ -48,7 +50,7 @@ final class PlantedPipelineBugs {
                     bug(45, "OUTSTANDING_REQUESTS_UNLIMITED")
                             .describedAs("A connection is read however many responses are pending")
                             .plantedBy(dropCall(PIPELINE, "onFrame", "pauseIfAtLimit"))
-                            .foundBy(PipelineChecks.OUTSTANDING_BOUNDED, 1, LONG),
+                            .foundBy(PipelineChecks.OUTSTANDING_BOUNDED, 2, LONG),
                     bug(45, "CONNECTION_STAYS_PAUSED")
                             .describedAs(
                                     "A connection that has reached its limit is never read again")
@@ -58,6 +60,22 @@ final class PlantedPipelineBugs {
                             .describedAs("A completed request stays charged")
                             .plantedBy(dropCall(PIPELINE, "onOutcome", "uncharge"))
                             .foundBy(PipelineChecks.MEMORY_RETURNED, 1, LONG),
+                    bug(45, "HEAP_SHARE_IGNORED")
+                            .describedAs("A request is parsed although its user has no heap left")
+                            .plantedBy(
+                                    replaceCall(WEIGHT, "growTo", "tryClaim", PLANTED + "hold"),
+                                    replaceCall(WEIGHT, "finish", "tryClaim", PLANTED + "hold"))
+                            .foundBy(PipelineChecks.HEAP_SHARE_HOLDS, 1, LONG),
+                    bug(45, "HEAP_WAIT_NEVER_ENDS")
+                            .describedAs(
+                                    "A connection that has waited for heap is never read again")
+                            .plantedBy(dropCall(HEAP_WAIT, "end", "lift"))
+                            .foundBy(Timeline.PROGRESS, 1, LONG),
+                    bug(119, "REQUESTS_BEHIND_HEAP_WAIT_DISCARDED")
+                            .describedAs(
+                                    "A client that disconnects during a wait for heap loses its last requests")
+                            .plantedBy(dropCall(HEAP_WAIT, "onClosed", "lift"))
+                            .foundBy(PipelineChecks.RECEIVED_REQUESTS_READ, 1, LONG),
                     bug(45, "UNSENT_RESPONSES_LEAKED")
                             .describedAs(
                                     "A closed connection keeps the rest of a partly sent response")
@@ -77,7 +95,7 @@ final class PlantedPipelineBugs {
                                             "changeLimit",
                                             "changeRate",
                                             PLANTED + "resetUsage"))
-                            .foundBy(ProduceRateProbe.PRODUCE_QUOTA_HOLDS, 3, LONG),
+                            .foundBy(ProduceRateProbe.PRODUCE_QUOTA_HOLDS, 7, LONG),
                     bug(119, "EVERY_FETCH_ADMITTED")
                             .describedAs(
                                     "Each new consumer gets a batch although the quota is exhausted")
@@ -86,7 +104,7 @@ final class PlantedPipelineBugs {
                                             "broker.security.quota.ClientQuotas",
                                             "begin",
                                             "beginFetch"))
-                            .foundBy(FetchRateProbe.FETCH_QUOTA_HOLDS, 1, LONG),
+                            .foundBy(FetchRateProbe.FETCH_QUOTA_HOLDS, 2, LONG),
                     bug(119, "THROTTLED_REQUESTS_DISCARDED")
                             .describedAs(
                                     "The last requests of a throttled client are lost when it disconnects")

@@ -228,18 +228,20 @@ final class QuotaWorkload implements Workload {
     }
 
     private void sendAny(GreedyRequests requests) {
-        switch (random.nextInt(6)) {
+        switch (random.nextInt(7)) {
             case 0 -> requests.produceInVain(random.nextInt(3 * RequestBudget.FREE_BYTES));
             case 1, 2 ->
                     requests.fetch(
                             random.nextInt(FETCH_BYTES_MAX),
                             random.nextBoolean() ? 0 : random.nextInt(FETCH_WAIT_MS_MAX));
+            case 3 -> requests.sendHeavy();
             default -> requests.produce(random.nextInt(-1, 2));
         }
     }
 
     /// The responses queue up after that of a waiting fetch.
     private static void exceedOutstanding(GreedyRequests requests) {
+        requests.sendHeavy();
         requests.fetch(1, FETCH_WAIT_MS_MAX);
         for (int i = 0; i < RequestPipeline.MAX_OUTSTANDING + BURST_MAX; i++) {
             requests.produceInVain(0);

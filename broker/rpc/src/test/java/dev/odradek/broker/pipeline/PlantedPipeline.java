@@ -1,11 +1,16 @@
 package dev.odradek.broker.pipeline;
 
 import dev.odradek.base.time.RateLimiter;
+import dev.odradek.broker.dispatch.heap.HeapCharge;
 import java.util.ArrayDeque;
 
 /// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedPipeline {
     private PlantedPipeline() {}
+
+    public static boolean hold(HeapCharge charge, long bytes) {
+        return charge.tryHold(bytes);
+    }
 
     static boolean addFirst(ArrayDeque<Object> requests, Object request) {
         return requests.offerFirst(request);
