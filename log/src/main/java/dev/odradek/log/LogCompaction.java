@@ -114,6 +114,11 @@ final class LogCompaction implements CleanableLog {
     }
 
     @Override
+    public Segment continueCleaned(long baseOffset) throws IOException {
+        return swap.create(baseOffset);
+    }
+
+    @Override
     public void endRewrite() {
         swap.end();
     }
@@ -133,7 +138,7 @@ final class LogCompaction implements CleanableLog {
     }
 
     @Override
-    public boolean replace(LogSnapshot snapshot, Segment cleaned, List<Segment> replaced)
+    public boolean replace(LogSnapshot snapshot, List<Segment> cleaned, List<Segment> replaced)
             throws IOException {
         state.segmentsLock.lock();
         try {
@@ -141,11 +146,13 @@ final class LogCompaction implements CleanableLog {
                 return false;
             }
             try {
-                dropSnapshotInTransaction(cleaned.baseOffset());
+                for (Segment each : cleaned) {
+                    dropSnapshotInTransaction(each.baseOffset());
+                }
             } catch (IOException e) {
                 throw swap.undo(cleaned, e);
             }
-            swap.replace(replaced, List.of(cleaned));
+            swap.replace(replaced, cleaned);
             return true;
         } finally {
             state.segmentsLock.unlock();

@@ -58,8 +58,8 @@ final class SegmentSwap {
     /// The caller holds the segments lock.
     ///
     /// @param replaced consecutive closed segments of the log
-    /// @param cleaned sealed segments whose content and directory entries are durable: one for all
-    ///   of `replaced`, or one for each
+    /// @param cleaned sealed segments whose content and directory entries are durable. They cover
+    ///   the offsets of `replaced`
     /// @throws IOException if the disk failed. Either nothing has changed and `cleaned` is deleted,
     ///   or the log has failed and the swap is completed or rolled back when it is next opened
     void replace(List<Segment> replaced, List<Segment> cleaned) throws IOException {
@@ -69,7 +69,7 @@ final class SegmentSwap {
             try {
                 renameToSwap(cleaned);
             } catch (IOException e) {
-                throw undo(first, e);
+                throw undo(cleaned, e);
             }
         }
         try {
@@ -92,15 +92,17 @@ final class SegmentSwap {
         disk.syncDirectory(state.directory);
     }
 
-    /// Deletes a segment whose swap has failed before it was committed, and returns `failure`.
-    IOException undo(Segment cleaned, IOException failure) {
+    /// Deletes segments whose swap has failed before it was committed, and returns `failure`.
+    IOException undo(List<Segment> cleaned, IOException failure) {
         try {
-            cleaned.file().deleteUnused();
+            for (Segment segment : cleaned) {
+                segment.file().deleteUnused();
+            }
             disk.syncDirectory(state.directory);
         } catch (IOException undoFailure) {
             // The next startup may complete the swap, so nothing may be written until then.
             failure.addSuppressed(undoFailure);
-            state.health.failedPartway("swap of " + cleaned.logFile(), failure);
+            state.health.failedPartway("swap of " + cleaned.getFirst().logFile(), failure);
         }
         return failure;
     }

@@ -53,7 +53,14 @@ public final class CleanedLog {
                 .cleaner()
                 .start(
                         new CleanerLimits(
-                                true, 0, dedupeBytes, 0.9, 64 * 1024, Double.MAX_VALUE, 15_000));
+                                true,
+                                0,
+                                dedupeBytes,
+                                0.9,
+                                64 * 1024,
+                                Double.MAX_VALUE,
+                                15_000,
+                                node.cleanedBytesMax));
     }
 
     /// Cleans like [#clean].

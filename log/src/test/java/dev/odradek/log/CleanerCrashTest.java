@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Crashes the process, or fails the disk, at each file system change of a cleaning.
 @SuppressWarnings({"NullAway.Init", "NullAway"}) // JUnit sets the fields; a null log fails the test
@@ -33,11 +35,13 @@ final class CleanerCrashTest {
     private Map<String, String> expectedTable;
     private List<String> expectedPairs;
     private long expectedEnd;
+    private int cleanedBytesMax = Integer.MAX_VALUE;
 
     private TestNode nodeAt(Path directory, HaltingDisk disk) {
         var node = new TestNode(directory, disk);
         node.config = CONFIG;
         node.wallMs.set(50_000);
+        node.cleanedBytesMax = cleanedBytesMax;
         return node;
     }
 
@@ -77,8 +81,11 @@ final class CleanerCrashTest {
         cleaned.stop();
     }
 
-    @Test
-    void crashAtAnyPointLosesNoData() throws IOException {
+    /// The small limit splits the output of a group.
+    @ParameterizedTest
+    @ValueSource(ints = {Integer.MAX_VALUE, 200})
+    void crashAtAnyPointLosesNoData(int bytesMax) throws IOException {
+        cleanedBytesMax = bytesMax;
         Path origin = path.resolve("origin");
         fill(origin);
         int changes = 0;
@@ -144,8 +151,10 @@ final class CleanerCrashTest {
         }
     }
 
-    @Test
-    void diskFailureAtAnyPointLosesNoData() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {Integer.MAX_VALUE, 200})
+    void diskFailureAtAnyPointLosesNoData(int bytesMax) throws IOException {
+        cleanedBytesMax = bytesMax;
         Path origin = path.resolve("origin");
         fill(origin);
         for (int changes = 0; ; changes += STRIDE) {

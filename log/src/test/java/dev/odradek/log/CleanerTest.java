@@ -72,6 +72,34 @@ final class CleanerTest {
                 .containsExactly("batch 0..2", "batch 3..4", "batch 5..6", "batch 7..8");
     }
 
+    /// A delete horizon enlarges the timestamps of a batch.
+    @Test
+    void outputThatOutgrowsASegmentContinuesInAnother() throws IOException {
+        node.wallMs.set(1_000_000_000);
+        append(log, batch().producer(8, 0, 0).transactional().pairs("aborted=1"));
+        for (int i = 0; i < 2_000; i++) {
+            append(log, batch().pairs("deleted" + i, "kept" + i + "=1"));
+        }
+        List<String> kept = pairs(log).subList(1, 4_001);
+        append(log, batch().producer(8, 0, -1).marker(false, 1));
+        log.roll();
+        node.cleanedBytesMax = Math.toIntExact(log.sizeBytes());
+
+        assertThat(clean(node)).isEqualTo(1);
+
+        assertThat(node.directories.cleaner().status().uncleanable()).isEmpty();
+        assertThat(files(node.partitionPath(), ".log"))
+                .hasSize(3)
+                .allMatch(file -> file.toFile().length() <= node.cleanedBytesMax);
+        assertThat(files(node.partitionPath(), ".txnindex"))
+                .as("the abort is indexed with its marker")
+                .singleElement()
+                .matches(file -> !file.endsWith("%020d.txnindex".formatted(0)));
+        assertThat(pairs(log)).isEqualTo(kept);
+        assertThat(pairs(node.killAndRestart())).isEqualTo(kept);
+        assertThat(pairs(node.restart())).isEqualTo(kept);
+    }
+
     @Test
     void cleanedLogSurvivesCleanAndUncleanShutdown() throws IOException {
         append(log, batch().pairs("a=1", "b=1"), batch().pairs("a=2"), batch().pairs("b=2"));

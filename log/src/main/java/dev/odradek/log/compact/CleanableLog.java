@@ -40,6 +40,9 @@ public interface CleanableLog {
     /// @throws CleaningAbortedException if a repair is rewriting a segment
     Segment newCleaned(long baseOffset) throws IOException;
 
+    /// Creates a further segment for the rewrite that [#newCleaned] has begun.
+    Segment continueCleaned(long baseOffset) throws IOException;
+
     void endRewrite();
 
     /// Has a segment inspected for damage. The log is not cleaned until that has been repaired.
@@ -48,13 +51,12 @@ public interface CleanableLog {
     /// Replaces segments with their cleaned copy, such that a crash at any point leaves either the
     /// originals or the copy.
     ///
-    /// @param cleaned a sealed segment whose content and directory entries are durable
+    /// @param cleaned consecutive sealed segments whose content and directory entries are durable
     /// @param replaced consecutive segments of the snapshot
     /// @return false, with nothing changed, if the snapshot is no longer valid or the segments are
     ///   no longer part of the log
-    /// @throws IOException if the disk failed. Either nothing has changed and the new segment is
-    ///   deleted, or the log has failed and the swap is completed or rolled back when it is next
-    ///   opened
-    boolean replace(LogSnapshot snapshot, Segment cleaned, List<Segment> replaced)
+    /// @throws IOException if the disk failed. Either nothing has changed and the copy is deleted,
+    ///   or the log has failed and the swap is completed or rolled back when it is next opened
+    boolean replace(LogSnapshot snapshot, List<Segment> cleaned, List<Segment> replaced)
             throws IOException;
 }

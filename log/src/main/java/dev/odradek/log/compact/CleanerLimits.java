@@ -9,6 +9,7 @@ package dev.odradek.log.compact;
 /// @param ioBufferBytes `log.cleaner.io.buffer.size`, shared by all threads
 /// @param ioBytesPerSecond `log.cleaner.io.max.bytes.per.second`, reads and writes combined
 /// @param backoffMs `log.cleaner.backoff.ms`: the wait when there is nothing to clean
+/// @param outputBytesMax the size at which the output continues in another segment
 public record CleanerLimits(
         boolean enabled,
         int threads,
@@ -16,8 +17,29 @@ public record CleanerLimits(
         double loadFactor,
         int ioBufferBytes,
         double ioBytesPerSecond,
-        long backoffMs) {
+        long backoffMs,
+        int outputBytesMax) {
     private static final int IO_BUFFER_BYTES_MIN = 16 * 1024;
+
+    /// Limits an output segment only to the size that its indexes can address.
+    public CleanerLimits(
+            boolean enabled,
+            int threads,
+            long dedupeBufferBytes,
+            double loadFactor,
+            int ioBufferBytes,
+            double ioBytesPerSecond,
+            long backoffMs) {
+        this(
+                enabled,
+                threads,
+                dedupeBufferBytes,
+                loadFactor,
+                ioBufferBytes,
+                ioBytesPerSecond,
+                backoffMs,
+                Integer.MAX_VALUE);
+    }
 
     /// Kafka's defaults.
     public static CleanerLimits defaults() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe: used only by the thread that runs the steps.
 final class Cleaning implements AutoCloseable {
     private final CleaningPlan plan;
-    private final int chunkBytes;
+    private final CleanerLimits limits;
     private final CleaningStats stats = new CleaningStats();
     private final KeyHash hash;
     private final OffsetMap map;
@@ -29,7 +29,7 @@ final class Cleaning implements AutoCloseable {
     /// @param hash a hash keyed with a secret of this process
     Cleaning(CleaningPlan plan, CleanerLimits limits, KeyHash hash) throws IOException {
         this.plan = plan;
-        this.chunkBytes = limits.chunkBytes();
+        this.limits = limits;
         this.hash = hash;
         this.legacyHorizonMs = plan.legacyHorizonMs();
         this.cleanedUpTo = plan.firstDirtyOffset();
@@ -38,7 +38,7 @@ final class Cleaning implements AutoCloseable {
                         limits.dedupeBytesPerThread(), limits.loadFactor(), plan.keysMax());
         boolean begun = false;
         try {
-            this.keys = new KeyScan(plan, map, hash, chunkBytes, stats);
+            this.keys = new KeyScan(plan, map, hash, limits.chunkBytes(), stats);
             begun = true;
         } finally {
             if (!begun) {
@@ -116,7 +116,7 @@ final class Cleaning implements AutoCloseable {
                         filter,
                         transactions,
                         legacyHorizonMs,
-                        chunkBytes,
+                        limits,
                         stats);
         return true;
     }
@@ -141,9 +141,9 @@ final class Cleaning implements AutoCloseable {
     }
 
     private void swap(GroupRewrite done) throws IOException {
-        Segment cleaned = done.finish();
-        // Hand the cleaned segment over to the log first, so that close() does not delete it. If
-        // the swap fails partway, it may be the only copy of the records.
+        List<Segment> cleaned = done.finish();
+        // Hand the cleaned segments over to the log first, so that close() does not delete them. If
+        // the swap fails partway, they may be the only copy of the records.
         done.handedOver(true);
         if (!plan.log().replace(plan.snapshot(), cleaned, done.group())) {
             done.handedOver(false);

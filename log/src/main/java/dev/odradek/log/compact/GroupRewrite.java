@@ -10,22 +10,31 @@ import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the retained records of a group of segments into one new segment, and builds its indexes.
+///
+/// Batches can grow, because they are compressed again at the default level, converted from an old
+/// format, or given a delete horizon. Output that exceeds the maximum size of a segment continues
+/// in another one (KAFKA-20036).
 final class GroupRewrite implements AutoCloseable {
     private final CleaningPlan plan;
     private final List<Segment> group;
     private final BatchFilter filter;
     private final TransactionFilter transactions;
     private final int chunkBytes;
+    private final int outputBytesMax;
     private final CleaningStats stats;
     private final long legacyHorizonMs;
-    private final Segment cleaned;
+    private final List<Segment> outputs = new ArrayList<>();
     private final ByteBuf output;
     private final RecordBatchView written = new RecordBatchView();
     private @Nullable SegmentScan scan;
+    private Segment cleaned;
+    // The offset after the last batch of `cleaned`.
+    private long nextOffset;
     private int segmentIndex;
     private boolean handedOver;
 
@@ -37,17 +46,19 @@ final class GroupRewrite implements AutoCloseable {
             BatchFilter filter,
             TransactionFilter transactions,
             long legacyHorizonMs,
-            int chunkBytes,
+            CleanerLimits limits,
             CleaningStats stats)
             throws IOException {
         this.plan = plan;
         this.group = group;
         this.filter = filter;
         this.transactions = transactions;
-        this.chunkBytes = chunkBytes;
+        this.chunkBytes = limits.chunkBytes();
+        this.outputBytesMax = limits.outputBytesMax();
         this.stats = stats;
         this.legacyHorizonMs = legacyHorizonMs;
         this.cleaned = plan.log().newCleaned(group.getFirst().baseOffset());
+        outputs.add(cleaned);
         this.output = PooledByteBufAllocator.DEFAULT.directBuffer(chunkBytes, Integer.MAX_VALUE);
     }
 
@@ -58,7 +69,7 @@ final class GroupRewrite implements AutoCloseable {
         long until = stats.readBytes + chunkBytes;
         while (stats.readBytes < until) {
             if (scan == null && !openNext()) {
-                flush();
+                flush(output.writerIndex());
                 return false;
             }
             copyNext();
@@ -99,19 +110,31 @@ final class GroupRewrite implements AutoCloseable {
                 | OversizedRecordException e) {
             throw from.unreadable(e);
         }
+        if (output.writerIndex() > writtenBefore) {
+            makeRoom(batch, writtenBefore);
+        }
         AbortedTransaction aborted = batch.isControl() ? transactions.keptAborted() : null;
         if (aborted != null) {
             cleaned.transactionIndex().append(aborted);
         }
-        if (output.writerIndex() > writtenBefore) {
-            check(batch);
-        }
         if (output.writerIndex() >= chunkBytes) {
-            flush();
+            flush(output.writerIndex());
         }
     }
 
-    private void check(RecordBatchView batch) {
+    /// Starts another segment if the last batch of the buffer does not fit into the current one.
+    ///
+    /// @param batch the original of that batch
+    /// @param at its index in the buffer
+    private void makeRoom(RecordBatchView batch, int at) throws IOException {
+        long bytes = cleaned.sizeBytes();
+        if (bytes + output.writerIndex() > outputBytesMax && bytes + at > 0) {
+            flush(at);
+            // Recovery finds the segments that a swap replaces by the offsets that it covers, so
+            // there must be no gap between the outputs.
+            cleaned = plan.log().continueCleaned(nextOffset);
+            outputs.add(cleaned);
+        }
         if (!cleaned.offsetIndex().canAppend(batch.lastOffset())) {
             throw new UncleanableLogException(
                     "offset "
@@ -120,45 +143,43 @@ final class GroupRewrite implements AutoCloseable {
                             + cleaned.baseOffset()
                             + " to fit in one segment");
         }
-        if ((long) cleaned.sizeBytes() + output.writerIndex() > Integer.MAX_VALUE) {
-            throw new UncleanableLogException(
-                    cleaned.logFile() + " would exceed the maximum segment size");
-        }
     }
 
-    private void flush() throws IOException {
-        if (!output.isReadable()) {
+    /// Writes the batches before the index `until`, and removes them from the buffer.
+    private void flush(int until) throws IOException {
+        if (until == 0) {
             return;
         }
-        cleaned.write(output);
-        int at = output.readerIndex();
-        while (at < output.writerIndex()) {
+        cleaned.write(output.slice(0, until));
+        for (int at = 0; at < until; at = written.endAt()) {
             written.wrap(output, at);
             cleaned.indexed(written, plan.rules().segments().indexIntervalBytes());
-            at = written.endAt();
+            nextOffset = written.nextOffset();
         }
         cleaned.indexes().writeBlocks();
-        stats.writtenBytes += output.readableBytes();
-        output.clear();
+        stats.writtenBytes += until;
+        output.readerIndex(until).discardReadBytes();
     }
 
-    /// Seals and syncs the new segment.
+    /// Seals and syncs the new segments.
     ///
-    /// @return the segment, still under its `.cleaned` names
-    Segment finish() throws IOException {
-        cleaned.seal();
-        cleaned.force();
-        cleaned.file().setLastModifiedMs(group.getLast().lastModifiedMs());
+    /// @return the segments, still under their `.cleaned` names
+    List<Segment> finish() throws IOException {
+        for (Segment each : outputs) {
+            each.seal();
+            each.force();
+            each.file().setLastModifiedMs(group.getLast().lastModifiedMs());
+        }
         cleaned.file().forceNames();
-        stats.segmentsWritten++;
-        return cleaned;
+        stats.segmentsWritten += outputs.size();
+        return List.copyOf(outputs);
     }
 
     List<Segment> group() {
         return group;
     }
 
-    /// Sets whether the log owns the new segment. If not, [#close] deletes it.
+    /// Sets whether the log owns the new segments. If not, [#close] deletes them.
     void handedOver(boolean ownedByLog) {
         handedOver = ownedByLog;
     }
@@ -172,7 +193,9 @@ final class GroupRewrite implements AutoCloseable {
         output.release();
         try {
             if (!handedOver) {
-                cleaned.file().deleteUnused();
+                for (Segment each : outputs) {
+                    each.file().deleteUnused();
+                }
             }
         } finally {
             plan.log().endRewrite();

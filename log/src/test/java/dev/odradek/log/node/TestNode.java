@@ -35,6 +35,7 @@ public final class TestNode implements AutoCloseable {
     public LogConfig config =
             LogConfig.defaults().with(RetentionConfig.DEFAULTS.withFileDeleteDelayMs(3_600_000));
     public boolean trustsPageCache;
+    public int cleanedBytesMax = Integer.MAX_VALUE;
     public ProducerSettings producers = new ProducerSettings(86_400_000, false);
     public final AtomicLong wallMs = new AtomicLong(1_000);
     public final AtomicLong monotonicAheadMs = new AtomicLong();
