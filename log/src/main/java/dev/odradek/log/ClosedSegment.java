@@ -98,8 +98,7 @@ public final class ClosedSegment implements NextCopy, SegmentSource, AutoCloseab
         return nextOffset - 1;
     }
 
-    /// Returns the largest record timestamp in epoch ms, or the modification time of the file if no
-    /// record has a timestamp.
+    /// Returns the time of the newest record in epoch ms; see [Segment#largestTimestampMs].
     public long maxTimestampMs() {
         return maxTimestampMs;
     }

@@ -9,6 +9,10 @@ import java.io.IOException;
 /// Decides when a segment may be copied to remote storage, and leases it. Source: KIP-405,
 /// KIP-1241, Kafka 4.4.0 RemoteLogManager.
 final class CopyCandidates {
+    /// A file is normally modified a little later than its last record is created. That is no
+    /// reason to search it for batches without timestamps.
+    private static final long WRITE_DELAY_MS = 1_000;
+
     private final LogState state;
     private final LogFlush flush;
 
@@ -50,6 +54,8 @@ final class CopyCandidates {
         // Without a flush, a power failure could remove records from the log that are already in
         // remote storage, and other records would get their offsets.
         flush.flushUpTo(nextOffset);
+        // The copy expires by the time that is recorded for it now.
+        segment.findUntimedBatch(segment.largestTimestampMs() + WRITE_DELAY_MS);
         byte[] producers = new BoundarySnapshots(state).at(nextOffset);
         return new ClosedSegment(state, segment, nextOffset, epochs, producers);
     }

@@ -211,10 +211,11 @@ public final class LogMaintenance {
                 return 0;
             }
             startCheckpoint.retireMark();
-            trimmer.confirmExpiry();
+            long nowMs = state.environment.clock().wallMs();
+            trimmer.confirmExpiry(nowMs);
             return state.isTiered()
-                    ? tieredRetention().apply()
-                    : trimmer.applyRetention(startCheckpoint);
+                    ? tieredRetention(nowMs).apply()
+                    : trimmer.applyRetention(startCheckpoint, nowMs);
         } catch (IOException e) {
             throw state.health.failed("retention", e);
         } finally {
@@ -231,8 +232,9 @@ public final class LogMaintenance {
         state.segmentsLock.lock();
         try {
             if (isUsable() && !state.health.isFrozen()) {
-                trimmer.confirmExpiry();
-                tieredRetention().expire();
+                long nowMs = state.environment.clock().wallMs();
+                trimmer.confirmExpiry(nowMs);
+                tieredRetention(nowMs).expire();
             }
         } catch (IOException e) {
             throw state.health.failed("retention", e);
@@ -241,8 +243,8 @@ public final class LogMaintenance {
         }
     }
 
-    private TieredRetention tieredRetention() {
-        return new TieredRetention(state, flush, appender, trimmer, startCheckpoint);
+    private TieredRetention tieredRetention(long nowMs) {
+        return new TieredRetention(state, flush, appender, trimmer, startCheckpoint, nowMs);
     }
 
     /// Removes the state of producers that have been idle for too long.

@@ -45,8 +45,9 @@ final class LogTrimmer {
     /// Deletes the segments that breach the retention settings. The caller holds the segments lock.
     /// Appends continue while the directory is synced.
     ///
+    /// @param nowMs the wall-clock time of [#confirmExpiry]
     /// @return the number of deleted segments
-    int applyRetention(LogStartCheckpoint startCheckpoint) throws IOException {
+    int applyRetention(LogStartCheckpoint startCheckpoint, long nowMs) throws IOException {
         state.segmentsLock.checkHeld();
         LongConsumer secureStart =
                 offset -> {
@@ -58,7 +59,6 @@ final class LogTrimmer {
                     }
                 };
         RetentionConfig config = state.config.retention();
-        long nowMs = environment.clock().wallMs();
         var retention = new Retention(state.startOffset, state.highWatermark);
         int count = deleteOldest(retention::beforeStart, secureStart);
         if (config.enabled()) {
@@ -79,18 +79,21 @@ final class LogTrimmer {
 
     /// Checks the timestamps of the segments that `retention.ms` is about to delete against their
     /// batches. The caller holds the segments lock.
-    void confirmExpiry() throws IOException {
+    ///
+    /// @param nowMs the wall-clock time that retention then uses, so that it deletes no others
+    void confirmExpiry(long nowMs) throws IOException {
         state.segmentsLock.checkHeld();
         RetentionConfig config = state.config.retention();
         if (!config.enabled() || config.retentionMs() < 0) {
             return;
         }
-        long cutoffMs = environment.clock().wallMs() - config.retentionMs();
+        long cutoffMs = nowMs - config.retentionMs();
         SegmentList segments = state.segments;
         for (Segment segment : segments.all()) {
             if (segment.sizeBytes() == 0 || segment.largestTimestampMs() >= cutoffMs) {
                 continue;
             }
+            segment.findUntimedBatch(cutoffMs - 1);
             if (!segment.equals(segments.active())) {
                 segment.confirmLargestTimestamp();
                 continue;

@@ -26,18 +26,22 @@ final class TieredRetention {
     private final LogAppender appender;
     private final LogTrimmer trimmer;
     private final LogStartCheckpoint startCheckpoint;
+    private final long nowMs;
 
+    /// @param nowMs the wall-clock time of [LogTrimmer#confirmExpiry]
     TieredRetention(
             LogState state,
             LogFlush flush,
             LogAppender appender,
             LogTrimmer trimmer,
-            LogStartCheckpoint startCheckpoint) {
+            LogStartCheckpoint startCheckpoint,
+            long nowMs) {
         this.state = state;
         this.flush = flush;
         this.appender = appender;
         this.trimmer = trimmer;
         this.startCheckpoint = startCheckpoint;
+        this.nowMs = nowMs;
     }
 
     /// @return the number of deleted segments
@@ -83,7 +87,6 @@ final class TieredRetention {
     /// Ages a segment with a timestamp in the future by its last write. It would otherwise keep all
     /// later segments on disk (KAFKA-20609). Its remote copy still expires by the timestamp.
     private List<Candidate> localCandidates() throws IOException {
-        long nowMs = state.environment.clock().wallMs();
         var aged = new ArrayList<>(candidates());
         for (int i = 0; i < aged.size(); i++) {
             Candidate each = aged.get(i);
@@ -109,7 +112,7 @@ final class TieredRetention {
                         retention.beforeStart(segments).count(),
                         retention.bySize(segments, limitBytes, bytes).count());
         List<Candidate> rest = segments.subList(count, segments.size());
-        return count + retention.byTime(rest, limitMs, state.environment.clock().wallMs()).count();
+        return count + retention.byTime(rest, limitMs, nowMs).count();
     }
 
     private int deleteBeforeStart() throws IOException {

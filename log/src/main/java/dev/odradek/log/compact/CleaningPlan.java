@@ -1,6 +1,7 @@
 package dev.odradek.log.compact;
 
 import dev.odradek.log.segment.Segment;
+import dev.odradek.wire.record.BatchLayout;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -63,8 +64,10 @@ record CleaningPlan(
     private static long firstTooRecentOffset(
             LogSnapshot snapshot, CleanRules rules, long dirty, long nowMs) throws IOException {
         if (rules.compaction().lagMinMs() > 0) {
+            long cutoffMs = nowMs - rules.compaction().lagMinMs();
             for (Segment segment : snapshot.sealedFrom(dirty)) {
-                if (segment.largestTimestampMs() > nowMs - rules.compaction().lagMinMs()) {
+                segment.findUntimedBatch(cutoffMs);
+                if (segment.largestTimestampMs() > cutoffMs) {
                     return segment.baseOffset();
                 }
             }
@@ -88,6 +91,10 @@ record CleaningPlan(
         long earliest = Long.MAX_VALUE;
         for (Segment segment : snapshot.sealedFrom(dirty)) {
             long first = segment.firstTimestampMs();
+            if (first == BatchLayout.NO_TIMESTAMP) {
+                // The batch is at least as old as the last write.
+                first = segment.lastModifiedMs();
+            }
             if (first > 0) {
                 earliest = Math.min(earliest, first);
             }

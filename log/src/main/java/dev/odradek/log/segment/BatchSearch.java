@@ -4,6 +4,7 @@ import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.index.CorruptIndexException;
 import dev.odradek.log.index.OffsetIndex;
 import dev.odradek.log.index.TimeIndex;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +171,23 @@ final class BatchSearch {
             }
         }
         return max;
+    }
+
+    /// Whether a batch before the position `until` has records, but no timestamp.
+    static boolean hasUntimedBatch(Segment segment, FileLease lease, int until) throws IOException {
+        try (var scan = segment.scan(lease, 0, until, BatchFileScan.SCAN_CHUNK_BYTES)) {
+            while (scan.next()) {
+                if (isUntimed(scan.batch())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    static boolean isUntimed(RecordBatchView batch) {
+        return batch.maxTimestamp() < 0
+                && (batch.magic() != BatchLayout.MAGIC || batch.recordCount() > 0);
     }
 
     private static BatchFileScan scan(Segment segment, FileLease lease, int from, int until) {

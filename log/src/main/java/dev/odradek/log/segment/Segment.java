@@ -39,6 +39,9 @@ public final class Segment {
     // Whether `maxTimestamp` was read from an index file, which has no checksum.
     private volatile boolean isTimestampUnconfirmed;
     private volatile TimeIndex.Entry maxTimestamp;
+    private volatile boolean hasUntimedBatch;
+    // The size of the batches from before startup that have not been searched for one.
+    private volatile int unsearchedBytes;
     private volatile long createdMs;
     private long firstTimestamp = UNKNOWN;
     private int bytesSinceIndexEntry;
@@ -84,6 +87,8 @@ public final class Segment {
         maxTimestamp = indexes.times.last();
         sizeBytes = validBytes;
         isTimestampUnconfirmed = validBytes > 0;
+        hasUntimedBatch = false;
+        unsearchedBytes = validBytes;
         bytesSinceIndexEntry = 0;
         firstTimestamp = UNKNOWN;
     }
@@ -133,11 +138,32 @@ public final class Segment {
         return maxTimestamp;
     }
 
-    /// Returns the largest timestamp, or the modification time of the file if no record has a
-    /// timestamp.
+    /// Returns the time of the newest record. A batch without timestamps counts as written at the
+    /// modification time of the file. One from before startup needs [#findUntimedBatch] first.
     public long largestTimestampMs() throws IOException {
         long timestamp = maxTimestamp.timestampMs();
-        return timestamp >= 0 ? timestamp : lastModifiedMs();
+        return timestamp < 0 || hasUntimedBatch ? Math.max(timestamp, lastModifiedMs()) : timestamp;
+    }
+
+    /// Makes sure that [#largestTimestampMs] is at most `cutoffMs` only if no batch without
+    /// timestamps may be newer. No index records such batches, so this reads all batch headers,
+    /// once, if the timestamps are old and the file is not. May run during an append.
+    public void findUntimedBatch(long cutoffMs) throws IOException {
+        int until = Math.min(unsearchedBytes, sizeBytes);
+        if (until == 0 || largestTimestampMs() > cutoffMs || lastModifiedMs() <= cutoffMs) {
+            return;
+        }
+        FileLease lease = file.lease();
+        try {
+            if (BatchSearch.hasUntimedBatch(this, lease, until)) {
+                hasUntimedBatch = true;
+            }
+        } catch (DamagedSegmentException e) {
+            e.report();
+        } finally {
+            lease.release();
+        }
+        unsearchedBytes = 0;
     }
 
     /// Corrects a largest timestamp that is too low because the time index is damaged. Reads the
@@ -179,7 +205,11 @@ public final class Segment {
 
     private long waitedMs(long timestampMs, long nowMs) throws IOException {
         long first = firstTimestampMs();
-        return first >= 0 ? timestampMs - first : nowMs - createdMs;
+        if (first < 0) {
+            return nowMs - createdMs;
+        }
+        // Unlike in Kafka, appends without timestamps do not keep the segment open indefinitely.
+        return (timestampMs < 0 ? nowMs : timestampMs) - first;
     }
 
     /// Returns the largest timestamp of the first batch in epoch ms, -1 if that batch has no
@@ -223,6 +253,9 @@ public final class Segment {
         }
         if (timestamp > maxTimestamp.timestampMs()) {
             maxTimestamp = new TimeIndex.Entry(timestamp, lastOffset);
+        }
+        if (BatchSearch.isUntimed(batch)) {
+            hasUntimedBatch = true;
         }
         if (bytesSinceIndexEntry > indexIntervalBytes) {
             indexes.offsets.append(lastOffset, sizeBytes);
@@ -345,6 +378,7 @@ public final class Segment {
             if (sizeBytes == 0) {
                 createdMs = nowMs;
                 firstTimestamp = UNKNOWN;
+                hasUntimedBatch = false;
             }
             bytesSinceIndexEntry = 0;
             maxTimestamp = BatchSearch.maxTimestamp(this, lease);
