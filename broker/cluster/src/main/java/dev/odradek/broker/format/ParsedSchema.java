@@ -80,8 +80,8 @@ public interface ParsedSchema {
         return List.of();
     }
 
-    /// Returns the index of each of the [#messageNames] within its parent. Schemas with the same
-    /// normalized text can differ in these.
+    /// Returns the index of each of the [#messageNames] within its parent, followed by that of each
+    /// enum constant. Schemas with the same normalized text can differ in these.
     default List<Integer> messageIndexes() {
         return List.of();
     }

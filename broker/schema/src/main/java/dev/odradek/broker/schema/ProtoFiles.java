@@ -4,6 +4,7 @@ import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -130,6 +131,13 @@ record ProtoFiles(FileDescriptor main, Map<String, FileDescriptor> references) {
     /// Returns a file's messages, including nested ones.
     static Stream<Descriptor> messages(FileDescriptor file) {
         return file.getMessageTypes().stream().flatMap(ProtoFiles::withNested);
+    }
+
+    /// Returns a file's enums, including nested ones.
+    static Stream<EnumDescriptor> enums(FileDescriptor file) {
+        return Stream.concat(
+                file.getEnumTypes().stream(),
+                messages(file).flatMap(each -> each.getEnumTypes().stream()));
     }
 
     private static Stream<Descriptor> withNested(Descriptor message) {

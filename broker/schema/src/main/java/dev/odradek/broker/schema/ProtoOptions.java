@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -33,6 +34,10 @@ final class ProtoOptions {
     private static final String UNINTERPRETED = "uninterpreted_option";
     private static final int SCOPE_CHARS_PER_STEP = 64;
     private static final Pattern NAME_PART = Pattern.compile("\\([^)]*\\)|[^.]+");
+
+    /// Matches a string, or the name of an extension within a value.
+    private static final Pattern EXTENSION_MEMBER =
+            Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|\\[([\\w.]++)]:");
 
     private final ExtensionRegistry extensions = ExtensionRegistry.newInstance();
     private final Steps steps = new Steps();
@@ -76,7 +81,8 @@ final class ProtoOptions {
         });
     }
 
-    /// Adds options to a builder such as that of `FieldOptions`.
+    /// Adds options to a builder such as that of `FieldOptions`. An uninterpreted option has its
+    /// value as written in `aggregate_value`, and in its normal form in `identifier_value`.
     static void read(List<OptionElement> parsed, Supplier<Message.Builder> options) {
         for (OptionElement each : parsed) {
             Message.Builder target = options.get();
@@ -89,7 +95,11 @@ final class ProtoOptions {
             String value = text(last.getKind(), last.getValue());
             if (each.isParenthesized()
                     || !merge(name + ": " + value, ExtensionRegistry.getEmptyRegistry(), target)) {
-                var option = UninterpretedOption.newBuilder().setAggregateValue(value);
+                var option =
+                        UninterpretedOption.newBuilder()
+                                .setAggregateValue(value)
+                                .setIdentifierValue(
+                                        text(last.getKind(), normalized(last.getValue())));
                 option.addNameBuilder()
                         .setNamePart(name.toString())
                         .setIsExtension(each.isParenthesized());
@@ -119,6 +129,26 @@ final class ProtoOptions {
                     kind == null || kind == OptionElement.Kind.STRING
                             ? quoted(value.toString())
                             : value.toString();
+        };
+    }
+
+    /// Sorts the members of messages, omits their empty lists, and unwraps their lists of one
+    /// element, as Confluent's normal form does even if no import defines the option.
+    private static Object normalized(Object value) {
+        return switch (value) {
+            case List<?> list -> list.stream().map(ProtoOptions::normalized).toList();
+            case Map<?, ?> map -> {
+                var members = new TreeMap<String, Object>();
+                map.forEach((name, member) -> {
+                    if (!(member instanceof List<?> list) || list.size() > 1) {
+                        members.put(name.toString(), normalized(member));
+                    } else if (!list.isEmpty()) {
+                        members.put(name.toString(), normalized(list.getFirst()));
+                    }
+                });
+                yield members;
+            }
+            default -> value;
         };
     }
 
@@ -193,10 +223,18 @@ final class ProtoOptions {
         return merge(
                 String.join(" { ", path)
                         + ": "
-                        + option.getAggregateValue()
+                        + qualified(option.getAggregateValue(), scope)
                         + " }".repeat(path.size() - 1),
                 extensions,
                 options);
+    }
+
+    /// Gives the extensions within a value their full names, which the text format requires.
+    private String qualified(String value, String scope) {
+        return EXTENSION_MEMBER
+                .matcher(value)
+                .replaceAll(each ->
+                        each.group(1) == null ? "$0" : "[" + fullName(each.group(1), scope) + "]:");
     }
 
     /// Searches the enclosing scopes for an extension, from the innermost.
@@ -224,7 +262,9 @@ final class ProtoOptions {
                             printed.add(
                                     option.getName(0).getNamePart()
                                             + " = "
-                                            + option.getAggregateValue());
+                                            + (sorts
+                                                    ? option.getIdentifierValue()
+                                                    : option.getAggregateValue()));
                         } else {
                             printed.add(
                                     (field.isExtension()

@@ -2,6 +2,7 @@ package dev.odradek.broker.schema;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
+import com.google.protobuf.DescriptorProtos.EnumValueDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
@@ -26,6 +27,13 @@ final class ProtoPrinter {
     /// Indentation and qualified names can make the text far longer than its source.
     private static final int CHARS_MAX = 4 << 20;
 
+    /// By number and name, as in Confluent's normal form, except that 0 comes first, which proto3
+    /// requires.
+    static final Comparator<EnumValueDescriptorProto> CONSTANT_ORDER =
+            Comparator.comparing((EnumValueDescriptorProto each) -> each.getNumber() != 0)
+                    .thenComparingInt(EnumValueDescriptorProto::getNumber)
+                    .thenComparing(EnumValueDescriptorProto::getName);
+
     private final StringBuilder text = new StringBuilder();
     private final boolean isProto3;
     private final boolean sorts;
@@ -36,8 +44,8 @@ final class ProtoPrinter {
         this.sorts = sorts;
     }
 
-    /// @param sorts whether to sort imports, options, fields, extensions and reservations, and to
-    ///   print every map as `map<,>`
+    /// @param sorts whether to sort imports, options, fields, constants, extensions and
+    ///   reservations, and to print every map as `map<,>`
     static String print(FileDescriptorProto file, boolean sorts) {
         var printer = new ProtoPrinter(file.getSyntax().equals("proto3"), sorts);
         printer.file(file);
@@ -50,7 +58,7 @@ final class ProtoPrinter {
             line("package " + file.getPackage() + ";");
         }
         Set<Integer> exported = Set.copyOf(file.getPublicDependencyList());
-        paragraph(
+        Stream<String> imports =
                 IntStream.range(0, file.getDependencyCount())
                         .boxed()
                         .sorted(Comparator.comparing(exported::contains))
@@ -58,8 +66,8 @@ final class ProtoPrinter {
                                 "import "
                                         + (exported.contains(i) ? "public " : "")
                                         + ProtoOptions.quoted(file.getDependency(i))
-                                        + ";")
-                        .toList());
+                                        + ";");
+        paragraph((sorts ? imports.distinct() : imports).toList());
         paragraph(statements(file.getOptions()));
         text.append('\n');
         file.getMessageTypeList().forEach(this::message);
@@ -210,8 +218,7 @@ final class ProtoPrinter {
                             type.getReservedRangeList().stream()
                                     .map(each -> range(each.getStart(), lastOf(each))),
                             type.getReservedNameList());
-                    // The first constant is the default, so they are not sorted.
-                    type.getValueList()
+                    ordered(type.getValueList(), CONSTANT_ORDER)
                             .forEach(each ->
                                     line(
                                             each.getName()

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The rules of `protoc` that linking leaves out.
 final class ProtoRules {
@@ -29,10 +28,7 @@ final class ProtoRules {
                 .flatMap(each -> each.getFields().stream())
                 .forEach(rules::checkField);
         if (file.toProto().getSyntax().equals("proto3")) {
-            Stream.concat(
-                            file.getEnumTypes().stream(),
-                            ProtoFiles.messages(file).flatMap(each -> each.getEnumTypes().stream()))
-                    .forEach(rules::checkOpenEnum);
+            ProtoFiles.enums(file).forEach(rules::checkOpenEnum);
         }
         return rules.flaws;
     }

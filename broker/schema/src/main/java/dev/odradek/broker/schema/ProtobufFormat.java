@@ -1,6 +1,7 @@
 package dev.odradek.broker.schema;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.Flaw;
@@ -11,6 +12,7 @@ import dev.odradek.broker.format.SchemaFormat;
 import dev.odradek.broker.format.Steps;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,9 +78,20 @@ public final class ProtobufFormat implements SchemaFormat {
             }
         }
 
+        /// Includes the indexes of constants, because the first one is a default, and the first
+        /// alias names its number.
         @Override
         public List<Integer> messageIndexes() {
-            return recordTypes().map(Descriptor::getIndex).toList();
+            Stream<Integer> constants =
+                    ProtoFiles.enums(file)
+                            .flatMap(type ->
+                                    type.getValues().stream()
+                                            .sorted(
+                                                    Comparator.comparing(
+                                                            EnumValueDescriptor::toProto,
+                                                            ProtoPrinter.CONSTANT_ORDER)))
+                            .map(EnumValueDescriptor::getIndex);
+            return Stream.concat(recordTypes().map(Descriptor::getIndex), constants).toList();
         }
 
         @Override

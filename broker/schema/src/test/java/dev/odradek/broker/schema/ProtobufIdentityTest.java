@@ -52,6 +52,39 @@ class ProtobufIdentityTest {
                 });
     }
 
+    /// The second text has the parts of the first in Confluent's normal form.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    enum E { A = 0; C = 2; B = 1; } | enum E { A = 0; B = 1; C = 2; }
+                    enum E { B = 2; A = 1; } | enum E { A = 1; B = 2; }
+                    syntax = 'proto3'; message M { enum E { Z = 0; N = -1; } } | syntax = 'proto3'; message M { enum E { N = -1; Z = 0; } }
+                    enum E { option allow_alias = true; B = 0; A = 0; } | enum E { option allow_alias = true; A = 0; B = 0; }
+                    import 'options.proto'; import 'options.proto'; | import 'options.proto';
+                    package opt.a; import 'options.proto'; message M { optional int32 a = 1 [(rule) = { [strict]: true }]; } | package opt.a; import 'options.proto'; message M { optional int32 a = 1 [(opt.rule) = { [opt.strict]: true }]; }
+                    option (o) = { c: [] b: ['x'] a { z: 1 y: 2 } }; | option (o) = { a: { y: 2, z: 1 }, b: 'x' };
+                    """)
+    void matchesConfluentsNormalForm(String written, String stored) {
+        ParsedSchema file = parse(written);
+
+        assertThat(file.normalized()).isEqualTo(parse(stored).normalized());
+        assertThat(file.canonical()).isNotEqualTo(parse(stored).canonical());
+        assertThat(parse(file.normalized()).flaws()).isEmpty();
+    }
+
+    /// The registry prefers the version with the same indexes, so each keeps its ID.
+    @Test
+    void indexesTellOrdersOfConstantsApart() {
+        ParsedSchema file = parse("enum E { B = 2; A = 1; }");
+
+        assertThat(file.messageIndexes())
+                .isEqualTo(parse("enum E { B = 0x2; A = 1; }").messageIndexes())
+                .isNotEqualTo(parse(file.normalized()).messageIndexes());
+    }
+
     @Test
     void maxOfAMessageSetExceedsTheFieldNumbers() {
         assertThat(
