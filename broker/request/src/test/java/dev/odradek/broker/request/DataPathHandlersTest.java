@@ -453,6 +453,42 @@ class DataPathHandlersTest {
     }
 
     @Test
+    void metadata0OmitsReplicasOnBrokersThatItDoesNotList() {
+        var id = new Uuid(7, 7);
+        cluster.broker(3, "PLAINTEXT").fence(3).broker(4, "OTHER").topic("spread", id);
+        cluster.partition(id, 0, 1, List.of(3, 1, 4, 5, 2));
+        cluster.partition(id, 1, 4, List.of(4, 2));
+        cluster.partition(id, 2, 1, List.of(1, 2));
+        var topics = List.of(new MetadataRequestTopic().name("spread"));
+
+        assertThat(metadata(0, topics).topics().getFirst().partitions())
+                .extracting(each ->
+                        "%s %d %s %s"
+                                .formatted(
+                                        ErrorCode.of(each.errorCode()),
+                                        each.leaderId(),
+                                        each.replicaNodes(),
+                                        each.isrNodes()))
+                .containsExactly(
+                        "REPLICA_NOT_AVAILABLE 1 [1, 2] [1, 2]",
+                        "LEADER_NOT_AVAILABLE -1 [2] [2]",
+                        "NONE 1 [1, 2] [1, 2]");
+        for (int version : List.of(1, 5)) {
+            var later = metadata(version, topics).topics().getFirst().partitions().getFirst();
+            assertThat(later.errorCode()).isZero();
+            assertThat(later.replicaNodes()).containsExactly(3, 1, 4, 5, 2);
+        }
+        assertThat(
+                        metadata(5, topics)
+                                .topics()
+                                .getFirst()
+                                .partitions()
+                                .getFirst()
+                                .offlineReplicas())
+                .containsExactly(3, 4, 5);
+    }
+
+    @Test
     void autoCreatesUnknownTopicsWithValidNames() {
         var response =
                 metadata(

@@ -178,6 +178,6 @@ public final class DescribeTopicPartitionsHandler
                 .isrNodes(partition.isr())
                 .eligibleLeaderReplicas(new ArrayList<>(partition.elr()))
                 .lastKnownElr(new ArrayList<>(partition.lastKnownElr()))
-                .offlineReplicas(PartitionHealth.offlineReplicas(image, partition));
+                .offlineReplicas(PartitionHealth.offlineReplicas(image, partition, listener));
     }
 }

@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Handles Metadata: returns brokers, topics and partition leaders, with the endpoints of the
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// and the client allow it.
 public final class MetadataHandler implements RequestHandler<MetadataRequest, MetadataResponse> {
     private static final int EMPTY_IS_ALL_UNTIL = 0;
+    private static final int FIRST_VERSION_WITH_UNLISTED_REPLICAS = 1;
     private static final int FIRST_VERSION_WITHOUT_LISTENER = 6;
     private static final int FIRST_VERSION_BY_ID = 12;
 
@@ -233,17 +235,39 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
             int index,
             PartitionRegistration partition) {
         ErrorCode error = error(image, context, partition);
-        return new MetadataResponsePartition()
-                .partitionIndex(index)
-                .leaderId(
-                        error == ErrorCode.NONE
-                                ? partition.leader()
-                                : PartitionRegistration.NO_LEADER)
-                .leaderEpoch(partition.leaderEpoch())
-                .replicaNodes(partition.replicas())
-                .isrNodes(partition.isr())
-                .offlineReplicas(PartitionHealth.offlineReplicas(image, partition))
-                .errorCode(error.code());
+        var response =
+                new MetadataResponsePartition()
+                        .partitionIndex(index)
+                        .leaderId(
+                                error == ErrorCode.NONE
+                                        ? partition.leader()
+                                        : PartitionRegistration.NO_LEADER)
+                        .leaderEpoch(partition.leaderEpoch())
+                        .replicaNodes(partition.replicas())
+                        .isrNodes(partition.isr())
+                        .offlineReplicas(
+                                PartitionHealth.offlineReplicas(
+                                        image, partition, context.listener()))
+                        .errorCode(error.code());
+        if (context.apiVersion() < FIRST_VERSION_WITH_UNLISTED_REPLICAS) {
+            omitUnlistedReplicas(image, context.listener(), response);
+        }
+        return response;
+    }
+
+    /// Clients of version 0 look up every replica in the list of brokers. Source: Kafka 3.9.1
+    /// KRaftMetadataCache.
+    private static void omitUnlistedReplicas(
+            ClusterImage image, String listener, MetadataResponsePartition partition) {
+        Predicate<Integer> isListed = id -> PartitionHealth.isReachable(image.broker(id), listener);
+        if (partition.replicaNodes().stream().allMatch(isListed)) {
+            return;
+        }
+        partition.replicaNodes(partition.replicaNodes().stream().filter(isListed).toList());
+        partition.isrNodes(partition.isrNodes().stream().filter(isListed).toList());
+        if (partition.errorCode() == ErrorCode.NONE.code()) {
+            partition.errorCode(ErrorCode.REPLICA_NOT_AVAILABLE.code());
+        }
     }
 
     private static ErrorCode error(
