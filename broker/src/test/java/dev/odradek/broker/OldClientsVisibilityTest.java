@@ -19,10 +19,13 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// How an operator finds old clients: in the console, the metrics and the logs.
 class OldClientsVisibilityTest {
+    private static final String FETCHES = "dev.odradek.broker.request.legacy.FetchedPartition";
+
     @TempDir Path root;
 
     @Test
@@ -110,6 +113,28 @@ class OldClientsVisibilityTest {
             assertThat(metrics).contains("_requests_total{request=\"JoinGroup\",version=\"1\"} 1");
             assertThat(metrics.contains("_deprecatedrequests_total{")).isEqualTo(legacy);
             assertThat(completed(log).toString().contains("VersionDeprecated")).isEqualTo(legacy);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"compression.type, zstd", "message.downconversion.enable, false"})
+    void logsWhyAnOldConsumerCannotReadATopic(String config, String value) throws Exception {
+        try (var node = new RunningNode(root);
+                var log = new CapturedLog(FETCHES, Level.WARNING)) {
+            node.format().start();
+            node.createTopic(config, 1, Map.of(config, value));
+            node.produce(config, 0, 0, null, new byte[10]);
+
+            node.call(Apis.FETCH, 3, fetch(config));
+            node.call(Apis.FETCH, 3, fetch(config));
+
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains(
+                            "\"raw\"",
+                            "offset 0 of partition " + config + "-0",
+                            config + "=" + value);
         }
     }
 

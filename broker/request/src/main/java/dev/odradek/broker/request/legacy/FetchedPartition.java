@@ -3,6 +3,8 @@ package dev.odradek.broker.request.legacy;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.dispatch.FetchKey;
+import dev.odradek.broker.dispatch.OldClient;
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.partition.RemoteRecords;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.ReleasableRecords;
@@ -31,6 +33,8 @@ final class FetchedPartition {
     private static final RateLimitedLog failures =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(FetchedPartition.class));
 
+    private static final RateLimitedLog rejections =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(FetchedPartition.class));
     private static final int SCAN_CHUNK_BYTES = 64 * 1024;
 
     private final FetchKey key;
@@ -38,6 +42,7 @@ final class FetchedPartition {
     private final long clientOffset;
     private final boolean hasHardLimit;
     private final Conversions conversions;
+    private final RequestContext context;
     private PartitionData response = new PartitionData();
     private @Nullable ReleasableRecords stored;
     private SkippedOffsets.@Nullable Origin origin;
@@ -46,12 +51,17 @@ final class FetchedPartition {
 
     /// @param hasHardLimit whether the size limit applies to the first batch too (before KIP-74)
     FetchedPartition(
-            FetchKey key, FetchPartition request, boolean hasHardLimit, Conversions conversions) {
+            FetchKey key,
+            FetchPartition request,
+            boolean hasHardLimit,
+            Conversions conversions,
+            RequestContext context) {
         this.key = key;
         this.request = request;
         this.clientOffset = request.fetchOffset();
         this.hasHardLimit = hasHardLimit;
         this.conversions = conversions;
+        this.context = context;
     }
 
     FetchKey key() {
@@ -127,6 +137,37 @@ final class FetchedPartition {
 
     void fail(ErrorCode error) {
         response.errorCode(error.code()).highWatermark(-1);
+    }
+
+    void rejectZstdTopic() {
+        releaseStored();
+        reject(
+                ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+                "the topic has compression.type=zstd. Upgrade the client");
+    }
+
+    void rejectConversion() {
+        releaseStored();
+        reject(
+                ErrorCode.UNSUPPORTED_VERSION,
+                "the topic has message.downconversion.enable=false. Upgrade the client, or set that to true");
+    }
+
+    /// Logs the reason, because many old clients silently repeat the fetch.
+    private void reject(ErrorCode error, String reason) {
+        fail(error);
+        var client = OldClient.of(context.clientId(), context.connection());
+        rejections.warn(
+                key,
+                () ->
+                        "Old client %s cannot read offset %d of partition %s-%d, returning %s: %s"
+                                .formatted(
+                                        client,
+                                        request.fetchOffset(),
+                                        key.topic(),
+                                        key.partition(),
+                                        error,
+                                        reason));
     }
 
     /// Called on a worker. A failure after the first message is left to the client's next fetch.
@@ -239,7 +280,9 @@ final class FetchedPartition {
             }
         } else if (header.compression() == Compression.ZSTD) {
             if (converter.isEmpty()) {
-                fail(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
+                reject(
+                        ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+                        "the batch is compressed with zstd. Upgrade the client, or move it past the batch and give the producer another codec");
             }
         } else if (isOversized(header)) {
             onTooLarge(converter);

@@ -91,7 +91,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
                     partitions.put(
                             key,
                             new FetchedPartition(
-                                    key, partition, hasHardLimit, adapter.conversions()));
+                                    key, partition, hasHardLimit, adapter.conversions(), context));
                 }
             }
             // Before version 3, the order has no meaning. An arbitrary start is fair even to a
@@ -188,11 +188,9 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 && find(partition) instanceof Partition hosted) {
             if (hosted.log().config().messages().codec() instanceof Codec codec
                     && codec.compression() == Compression.ZSTD) {
-                partition.fail(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
-                partition.releaseStored();
+                partition.rejectZstdTopic();
             } else if (!isFollower() && !adapter.allowsConversion().test(partition.key().topic())) {
-                partition.fail(ErrorCode.UNSUPPORTED_VERSION);
-                partition.releaseStored();
+                partition.rejectConversion();
             }
         }
     }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles Fetch on broker listeners, returning records from this broker's replicas.
 public final class FetchHandler implements RequestHandler<FetchRequest, FetchResponse> {
+    private static final int FIRST_VERSION_WITH_STORAGE_ERROR = 6;
     private static final int FIRST_VERSION_BY_ID = 13;
     private static final int FIRST_VERSION_WITH_LEADERS = 16;
 
@@ -105,6 +106,9 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             if (context.apiVersion() >= FIRST_VERSION_WITH_LEADERS) {
                 addLeaders(context, response);
             }
+            if (context.apiVersion() < FIRST_VERSION_WITH_STORAGE_ERROR) {
+                replaceStorageErrors(response);
+            }
             if (follower != null) {
                 follower.onResponse(followerId, response);
             }
@@ -115,6 +119,17 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
                 context.connection().readAheadRequests(PIPELINE_READ_AHEAD);
             }
             reply.send(response);
+        }
+    }
+
+    /// Old clients do not retry an error that they do not know.
+    private static void replaceStorageErrors(FetchResponse response) {
+        for (FetchableTopicResponse topic : response.responses()) {
+            for (PartitionData partition : topic.partitions()) {
+                if (partition.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()) {
+                    partition.errorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
+                }
+            }
         }
     }
 

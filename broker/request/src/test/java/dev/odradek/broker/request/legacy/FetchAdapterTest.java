@@ -20,6 +20,7 @@ import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fetch.FetchSessions;
 import dev.odradek.broker.fetch.ReplicaSelector;
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.Partition;
@@ -57,6 +58,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.logging.Level;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -68,6 +70,7 @@ class FetchAdapterTest {
     private static final Path DATA = Path.of("/data");
     private static final int MIB = 1 << 20;
     private static final int WAIT_MS = 500;
+    private static final int OFFLINE = -2;
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
@@ -309,6 +312,38 @@ class FetchAdapterTest {
     }
 
     @Test
+    void logsTheZstdBatchThatStopsAConsumer() {
+        append(0, batch("a"));
+        append(0, zeros(Compression.ZSTD, 1));
+        // The log's limit applies to each partition, across tests.
+        FetchRequest request = request(MIB, 1);
+        request.topics().getFirst().topic("stuck");
+
+        try (var log = new CapturedLog(FetchedPartition.class.getName(), Level.WARNING)) {
+            assertThat(fetch(3, request).first().error())
+                    .isEqualTo(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("Old client \"old\"", "offset 1 of partition stuck-0", "zstd");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4,NOT_LEADER_OR_FOLLOWER", "5,NOT_LEADER_OR_FOLLOWER", "6,KAFKA_STORAGE_ERROR"})
+    void returnsStorageErrorOnlyInVersionsThatKnowIt(short version, ErrorCode error) {
+        FetchRequest request = request(MIB, 0);
+        request.topics().getFirst().partitions().getFirst().partition(OFFLINE);
+        var call = new Call();
+        var context = new RequestContext(version, 1, "old", 0, connection);
+
+        context.loop().execute(() -> adapter.delegate().handle(context, request, call));
+        tasks.runDue();
+
+        assertThat(call.first().error()).isEqualTo(error);
+    }
+
+    @Test
     void reportsDamageInsteadOfGivingItNewChecksum() throws IOException {
         append(0, batch("a"));
         append(0, batch("damaged"));
@@ -460,7 +495,10 @@ class FetchAdapterTest {
     private FetchAdapter adapter() {
         logs.isMonotonicTimeFrozen = true;
         PartitionLookup lookup =
-                (_, _, index, _) -> new PartitionLookup.Found(partitions.get(index));
+                (_, _, index, _) ->
+                        index == OFFLINE
+                                ? new PartitionLookup.NotHosted(ErrorCode.KAFKA_STORAGE_ERROR)
+                                : new PartitionLookup.Found(partitions.get(index));
         var coldReads = new ColdReads(diskTasks.pool("cold-read", 1), 1, clock);
         var fetches =
                 new FetchService(
