@@ -16,6 +16,8 @@ import javax.security.sasl.SaslServer;
 import javax.security.sasl.SaslServerFactory;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.auth.Login;
+import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.ScramCredentialCallback;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
@@ -49,6 +51,22 @@ public final class UserLogins {
 
         @Override
         public void close() {}
+    }
+
+    /// A SCRAM credential store in which every user has the password `secret`.
+    public static class Passwords extends Tokens {
+        private final ScramCredential credential;
+
+        public Passwords() throws NoSuchAlgorithmException {
+            credential =
+                    new ScramFormatter(ScramMechanism.SCRAM_SHA_256)
+                            .generateCredential("secret", 4096);
+        }
+
+        @Override
+        public void handle(Callback[] callbacks) {
+            ((ScramCredentialCallback) callbacks[1]).scramCredential(credential);
+        }
     }
 
     /// A Kerberos login that needs no KDC.

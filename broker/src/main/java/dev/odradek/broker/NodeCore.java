@@ -8,6 +8,7 @@ import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.QuorumSettings;
+import dev.odradek.broker.dispatch.OldClient;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.forward.PeerGauges;
@@ -59,6 +60,7 @@ final class NodeCore {
     private final ClusterMetadata metadata;
     private final DirectorySpace metadataSpace;
     private final NodeContext context;
+    private volatile Consumer<OldClient> repeatedNonceListener = _ -> {};
 
     NodeCore(
             BrokerConfig config,
@@ -81,7 +83,13 @@ final class NodeCore {
         String clusterId = directories.requireClusterId();
         var setup =
                 new AuthenticationSetup(
-                        environment, threads, plugins, clusterId, this::image, dispatcher);
+                        environment,
+                        threads,
+                        plugins,
+                        clusterId,
+                        this::image,
+                        dispatcher,
+                        client -> repeatedNonceListener.accept(client));
         this.authentication = setup.openNode(config);
         // The ports are bound before any log is loaded, so that a port conflict fails startup
         // immediately. From now on, connections wait in the accept backlog.
@@ -168,6 +176,11 @@ final class NodeCore {
 
     private ClusterImage image() {
         return metadata.cluster().image();
+    }
+
+    /// See [AuthenticationSetup#onRepeatedNonce]. Must be called before connections are served.
+    void onRepeatedNonce(Consumer<OldClient> listener) {
+        repeatedNonceListener = listener;
     }
 
     NodeContext context() {

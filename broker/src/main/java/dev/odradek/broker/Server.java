@@ -171,6 +171,7 @@ final class Server {
                 broker == null
                         ? new LegacyPart(node, null, null)
                         : new LegacyPart(node, broker.lookup(), broker.meters());
+        core.onRepeatedNonce(legacy::recordRepeatedNonce);
         var dispatch =
                 new DispatchPart(
                         node, channels, config.get(OwnSettings.LEGACY_REQUESTS) ? legacy : null);

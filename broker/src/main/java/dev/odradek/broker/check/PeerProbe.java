@@ -55,7 +55,8 @@ final class PeerProbe implements AutoCloseable {
                         plugins,
                         clusterId,
                         () -> ClusterImage.EMPTY,
-                        new RequestDispatcher());
+                        new RequestDispatcher(),
+                        _ -> {});
         NodeNetwork.Opener withoutListeners =
                 (network, limits, _, dispatcher, reads, clock) ->
                         NetworkServer.open(network, limits, List.of(), dispatcher, reads, clock);

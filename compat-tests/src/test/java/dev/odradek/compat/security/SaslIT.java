@@ -115,8 +115,7 @@ class SaslIT {
         return requireNonNull(release.run("Produce", task).get("acknowledged"));
     }
 
-    /// Before 2.6.1, librdkafka does not echo the SCRAM nonce correctly, and Apache Kafka 4.3.1
-    /// rejects it too.
+    /// `OldLibrdkafkaIT` has a correct SCRAM password, which Kafka 4 rejects before 2.6.1.
     @Tag("long")
     @Test
     void librdkafkaAuthenticates() {

@@ -36,7 +36,8 @@ public final class ClientNetwork implements AutoCloseable {
                         plugins,
                         "",
                         () -> ClusterImage.EMPTY,
-                        new RequestDispatcher());
+                        new RequestDispatcher(),
+                        _ -> {});
         this.coldReads = ColdReads.open(environment.tasks(), 1, () -> 1, clock);
         this.network =
                 NetworkServer.open(

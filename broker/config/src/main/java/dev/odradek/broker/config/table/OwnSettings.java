@@ -133,7 +133,7 @@ public final class OwnSettings {
             TABLE.booleanOf("odradek.legacy.requests", true)
                     .internal()
                     .doc(
-                            "Whether the node serves the request versions of old clients that Kafka 3.9"
+                            "Whether the node serves the request versions and SCRAM messages of old clients that Kafka 3.9"
                                     + " serves and Kafka 4 has removed. With false, it closes their"
                                     + " connections, as Kafka 4 does.");
 

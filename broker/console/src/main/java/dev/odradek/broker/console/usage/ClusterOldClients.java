@@ -2,7 +2,7 @@ package dev.odradek.broker.console.usage;
 
 import dev.odradek.broker.dispatch.OldClient;
 import dev.odradek.broker.dispatch.OldClientReport;
-import dev.odradek.broker.dispatch.OldClientReport.RequestVersion;
+import dev.odradek.broker.security.sasl.scram.RepeatedNonce;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ public record ClusterOldClients(
         public List<String> requests() {
             return entries.values().stream()
                     .flatMap(each -> each.requests().stream())
-                    .map(RequestVersion::toString)
+                    .map(RepeatedNonce::describe)
                     .distinct()
                     .sorted()
                     .toList();

@@ -7,6 +7,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.dispatch.OldClient;
 import dev.odradek.broker.dispatch.OldClientReport;
 import dev.odradek.broker.dispatch.OldClientReport.RequestVersion;
+import dev.odradek.broker.security.sasl.scram.RepeatedNonce;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.message.DescribeLogDirsResponse;
 import java.util.List;
@@ -46,5 +47,14 @@ class ClusterOldClientsTest {
         assertThatThrownBy(() -> PeerUsage.oldClients(new DescribeLogDirsResponse(), 0))
                 .isInstanceOf(ConsoleException.class)
                 .hasMessageContaining("runs Apache Kafka");
+    }
+
+    @Test
+    void describesRepeatedScramNonce() {
+        var client = new OldClient("rdkafka", "User:alice", "192.0.2.7");
+        var entry = new OldClientReport.Entry(client, List.of(RepeatedNonce.REQUEST), 0);
+
+        assertThat(new ClusterOldClients.Row(client, Map.of(1, entry)).requests())
+                .containsExactly("a repeated SCRAM nonce (librdkafka before 2.6.1)");
     }
 }

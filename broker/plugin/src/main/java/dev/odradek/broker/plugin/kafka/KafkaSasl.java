@@ -2,22 +2,28 @@ package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.peer.PeerAuthenticator;
 import dev.odradek.broker.security.sasl.CustomSasl;
 import dev.odradek.broker.security.sasl.kerberos.HostNames;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
+import dev.odradek.broker.security.sasl.scram.RepeatedNonceExchange;
+import dev.odradek.metadata.ScramCredential;
 import dev.odradek.wire.Principal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
 import org.apache.kafka.common.security.kerberos.KerberosName;
+import org.apache.kafka.common.security.scram.ScramCredentialCallback;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +56,16 @@ final class KafkaSasl implements CustomSasl, AutoCloseable {
     public ServerMechanism server(String listener, String mechanism) {
         SaslComponents parts = parts(listener, mechanism, SaslComponents.Role.SERVER);
         String host = host(listener);
+        var scram = dev.odradek.metadata.ScramMechanism.of(mechanism);
+        boolean servesOldClients = config.get(OwnSettings.LEGACY_REQUESTS);
         return new ServerMechanism() {
             @Override
             public ServerExchange begin() {
-                return new CustomServerExchange(parts, host);
+                var exchange = new CustomServerExchange(parts, host);
+                return scram != null && servesOldClients
+                        ? new RepeatedNonceExchange(
+                                exchange, scram, user -> credential(parts, user))
+                        : exchange;
             }
 
             @Override
@@ -61,6 +73,32 @@ final class KafkaSasl implements CustomSasl, AutoCloseable {
                 return true;
             }
         };
+    }
+
+    /// Calls the custom handler as Kafka's SCRAM server does.
+    ///
+    /// @return null if the user has no credential, or the handler fails
+    private static @Nullable ScramCredential credential(SaslComponents parts, String user) {
+        var callback = new ScramCredentialCallback();
+        Callback[] callbacks = {new NameCallback("username", user), callback};
+        var _ =
+                Plugin.withPluginClassLoader(() -> {
+                    try {
+                        return parts.callAsSubject(() -> {
+                            parts.handler().handle(callbacks);
+                            return true;
+                        });
+                    } catch (Exception | LinkageError e) {
+                        // The authentication then fails, which is logged.
+                        log.debug("Failed to look up the credential of an old client", e);
+                        return false;
+                    }
+                });
+        var found = callback.scramCredential();
+        return found == null
+                ? null
+                : new ScramCredential(
+                        found.salt(), found.storedKey(), found.serverKey(), found.iterations());
     }
 
     /// Returns the advertised host name of the listener.

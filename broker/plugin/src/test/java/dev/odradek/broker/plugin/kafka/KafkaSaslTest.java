@@ -9,6 +9,8 @@ import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.mechanism.CompletedSaslServer;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.oauth.BearerToken;
+import dev.odradek.broker.security.sasl.scram.OldScramClient;
+import dev.odradek.metadata.ScramMechanism;
 import dev.odradek.wire.Principal;
 import java.nio.charset.StandardCharsets;
 import java.security.Security;
@@ -19,6 +21,8 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 import org.example.CustomTokens;
 import org.example.UserLogins;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests authentication through Kafka's own SASL classes, combined with custom classes.
 class KafkaSaslTest {
@@ -49,6 +53,41 @@ class KafkaSaslTest {
 
             assertThat(accepted.principal()).isEqualTo(new Principal("User", "ann"));
             assertThat(accepted.principal().isByToken()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, secret, CS, true",
+        "true, secret, CCS, true",
+        "true, wrong, CCS, false",
+        "true, secret, CC, false",
+        "true, secret, xCS, false",
+        "false, secret, CCS, false"
+    })
+    void customScramHandlerServesOldLibrdkafka(
+            String legacy, String password, String nonce, boolean isAccepted) {
+        String scram = LISTENER_PREFIX + "scram-sha-256.sasl.";
+        try (KafkaSasl sasl =
+                sasl(
+                        Map.of(
+                                "odradek.legacy.requests",
+                                legacy,
+                                scram + "server.callback.handler.class",
+                                UserLogins.Passwords.class.getName(),
+                                scram + "jaas.config",
+                                "org.apache.kafka.common.security.scram.ScramLoginModule required;"))) {
+            ServerExchange server = sasl.server("CLIENTS", "SCRAM-SHA-256").begin();
+
+            assertThat(
+                            OldScramClient.exchange(
+                                    OldScramClient.to(server),
+                                    ScramMechanism.SHA_256,
+                                    "ann",
+                                    password,
+                                    nonce))
+                    .startsWith(isAccepted ? "v=" : "rejected");
+            assertThat(server.hasRepeatedNonce()).isEqualTo(isAccepted && nonce.equals("CCS"));
         }
     }
 

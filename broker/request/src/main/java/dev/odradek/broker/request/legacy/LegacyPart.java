@@ -12,6 +12,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.security.sasl.scram.RepeatedNonce;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Message;
 import java.util.Objects;
@@ -57,11 +58,19 @@ public final class LegacyPart implements NodePart, LegacyAdapters {
 
     @Override
     public void recordRequest(ApiKey api, RequestContext context) {
+        record(
+                OldClient.of(context.clientId(), context.connection()),
+                new RequestVersion(api.id(), context.apiVersion()));
+    }
+
+    /// Notes a client that has authenticated with a [RepeatedNonce]. Called on an event loop.
+    public void recordRepeatedNonce(OldClient client) {
+        record(client, RepeatedNonce.REQUEST);
+    }
+
+    private void record(OldClient client, RequestVersion request) {
         OldClients known = clients;
-        (known != null ? known : createClients())
-                .record(
-                        OldClient.of(context.clientId(), context.connection()),
-                        new RequestVersion(api.id(), context.apiVersion()));
+        (known != null ? known : createClients()).record(client, request);
     }
 
     private synchronized OldClients createClients() {

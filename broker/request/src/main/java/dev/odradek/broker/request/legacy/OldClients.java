@@ -6,6 +6,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.OldClient;
 import dev.odradek.broker.dispatch.OldClientReport;
 import dev.odradek.broker.dispatch.OldClientReport.RequestVersion;
+import dev.odradek.broker.security.sasl.scram.RepeatedNonce;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,7 +103,7 @@ final class OldClients {
                             + " odradek.legacy.requests is true",
                     each.client,
                     each.requests.stream()
-                            .map(RequestVersion::toString)
+                            .map(RepeatedNonce::describe)
                             .collect(Collectors.joining(", ")));
         }
         if (!due.isEmpty()) {

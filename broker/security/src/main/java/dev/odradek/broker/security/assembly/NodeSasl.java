@@ -105,7 +105,8 @@ public record NodeSasl(
                 setup.clusterId(),
                 setup.image(),
                 setup.plugins().sasl(config),
-                builders);
+                builders,
+                setup.onRepeatedNonce());
     }
 
     @Override

@@ -83,6 +83,11 @@ final class AuthenticationAttempt {
         return exchange.pendingFailure();
     }
 
+    /// See [ServerExchange#hasRepeatedNonce].
+    boolean hasRepeatedNonce() {
+        return exchange.hasRepeatedNonce();
+    }
+
     private void onLoop(Runnable task) {
         if (!connection.loop().tryExecute(task)) {
             // The node is shutting down and the connection is closed.

@@ -7,10 +7,11 @@ import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.message.RequestHeader;
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
 
 /// A request that is part of authentication and never reaches a request handler.
 record AuthenticationRequest<Q extends Message, R extends Message>(
-        Api<Q, R> api, short version, int correlationId, Q message) {
+        Api<Q, R> api, short version, int correlationId, String clientId, Q message) {
 
     /// Returns the API key of a frame, or -1 if the frame is too short.
     static short key(ByteBuf frame) {
@@ -37,7 +38,11 @@ record AuthenticationRequest<Q extends Message, R extends Message>(
         var reader = new MessageReader(frame);
         var header = RequestHeader.read(reader, api.requestHeaderVersion(version));
         return new AuthenticationRequest<>(
-                api, version, header.correlationId(), api.readRequest(reader, version));
+                api,
+                version,
+                header.correlationId(),
+                Objects.requireNonNullElse(header.clientId(), ""),
+                api.readRequest(reader, version));
     }
 
     OutgoingResponse toResponse(R response) {

@@ -13,6 +13,7 @@ import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.SaslSettings;
 import dev.odradek.broker.dispatch.Authenticator;
+import dev.odradek.broker.dispatch.OldClient;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.peer.PeerAuthenticator;
 import dev.odradek.broker.security.sasl.kerberos.GssapiSetup;
@@ -34,6 +35,7 @@ import dev.odradek.metadata.TokenSecret;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -67,12 +69,14 @@ public final class Sasl implements AutoCloseable {
     private final GssapiSetup gssapi;
     private final CustomSasl customSasl;
     private final Function<String, @Nullable PrincipalBuilder> builders;
+    private final Consumer<OldClient> onRepeatedNonce;
 
     /// @param threads the maximum number of concurrent authentications
     /// @param random must be cryptographically strong and thread-safe
     /// @param image the current metadata image; not called before the first connection is accepted
     /// @param customSasl used where the settings name custom classes
     /// @param builders returns the custom principal builder of a listener, or null if it has none
+    /// @param onRepeatedNonce receives each client that has authenticated with that form of SCRAM
     public Sasl(
             BrokerConfig config,
             Disk disk,
@@ -83,10 +87,12 @@ public final class Sasl implements AutoCloseable {
             String clusterId,
             Supplier<ClusterImage> image,
             CustomSasl customSasl,
-            Function<String, @Nullable PrincipalBuilder> builders) {
+            Function<String, @Nullable PrincipalBuilder> builders,
+            Consumer<OldClient> onRepeatedNonce) {
         this.config = config;
         this.customSasl = customSasl;
         this.builders = builders;
+        this.onRepeatedNonce = onRepeatedNonce;
         this.disk = disk;
         this.clock = clock;
         this.tasks = tasks;
@@ -136,6 +142,7 @@ public final class Sasl implements AutoCloseable {
                 config.getForListener(listener, SaslSettings.SASL_SERVER_MAX_RECEIVE_SIZE),
                 config.get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS),
                 config.get(OwnSettings.LEGACY_REQUESTS),
+                onRepeatedNonce,
                 clock);
     }
 
@@ -241,7 +248,8 @@ public final class Sasl implements AutoCloseable {
                     user -> image.get().scram().get(new ScramKey(user, scram.type())),
                     tokens(scram),
                     clusterId,
-                    random);
+                    random,
+                    config.get(OwnSettings.LEGACY_REQUESTS));
         }
         if (mechanism.equals(PLAIN)) {
             return new PlainServer(entries);

@@ -5,6 +5,7 @@ import dev.odradek.base.text.LogText;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.OldClient;
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.ResponseSlot;
 import dev.odradek.broker.security.sasl.kerberos.GssapiSetup;
@@ -72,6 +73,8 @@ final class SaslAuthenticator implements Authenticator {
     private @Nullable AuthenticationAttempt attempt;
     private @Nullable AuthenticationAttempt succeeded;
     private @Nullable Session session;
+    // That of the last handshake, because raw tokens have no header.
+    private String clientId = "";
     private long lastReauthNanos;
     private boolean hasReauthenticated;
     private boolean hasSentSoftware;
@@ -197,6 +200,7 @@ final class SaslAuthenticator implements Authenticator {
                             + listener.names());
             return;
         }
+        clientId = request.clientId();
         attempt = new AuthenticationAttempt(connection, mechanism, enabled, request.version() >= 1);
         state = State.TOKENS;
         slot.respond(request.toResponse(response));
@@ -328,6 +332,9 @@ final class SaslAuthenticator implements Authenticator {
         attempt = null;
         state = State.AUTHENTICATED;
         connection.saslAuthenticated(accepted.principal());
+        if (current.hasRepeatedNonce()) {
+            listener.onRepeatedNonce().accept(OldClient.of(clientId, connection));
+        }
         gate.open();
         return expires ? lifetimeMs : 0;
     }

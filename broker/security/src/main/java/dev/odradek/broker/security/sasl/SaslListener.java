@@ -4,12 +4,14 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.OldClient;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// The SASL configuration of one listener.
 ///
@@ -17,11 +19,13 @@ import java.util.Map;
 /// @param frameBytesMax `sasl.server.max.receive.size`
 /// @param failureDelayMs `connection.failed.authentication.delay.ms`
 /// @param servesOldClients `odradek.legacy.requests`
+/// @param onRepeatedNonce receives each client that has authenticated with that form of SCRAM
 record SaslListener(
         Map<String, EnabledMechanism> enabledMechanisms,
         int frameBytesMax,
         int failureDelayMs,
         boolean servesOldClients,
+        Consumer<OldClient> onRepeatedNonce,
         Clock clock)
         implements Authenticator.Factory {
 

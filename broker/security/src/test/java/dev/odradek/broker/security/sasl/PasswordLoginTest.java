@@ -36,7 +36,7 @@ class PasswordLoginTest {
     private List<PasswordLogin> logins(String name, ServerMechanism mechanism, long reauthMs) {
         var offer = new SaslListener.EnabledMechanism(mechanism, reauthMs, tasks.pool("login", 1));
         return PasswordLogin.of(
-                new SaslListener(Map.of(name, offer), 1000, 0, true, clock),
+                new SaslListener(Map.of(name, offer), 1000, 0, true, _ -> {}, clock),
                 key -> users.get(key.user()),
                 new Random(1));
     }

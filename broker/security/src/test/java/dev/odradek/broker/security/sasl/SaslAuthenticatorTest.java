@@ -161,7 +161,7 @@ class SaslAuthenticatorTest {
 
     private Authenticator begin(
             Map<String, EnabledMechanism> mechanisms, boolean servesOldClients) {
-        return new SaslListener(mechanisms, 1000, DELAY_MS, servesOldClients, clock)
+        return new SaslListener(mechanisms, 1000, DELAY_MS, servesOldClients, _ -> {}, clock)
                 .begin(
                         connection,
                         new Authenticator.Gate() {

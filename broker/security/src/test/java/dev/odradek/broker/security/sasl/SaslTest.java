@@ -101,7 +101,8 @@ class SaslTest {
                         "cluster",
                         () -> ClusterImage.EMPTY,
                         new AcceptingCustomSasl(),
-                        _ -> builder);
+                        _ -> builder,
+                        _ -> {});
         return requireNonNull(
                 ((SaslListener) sasl.listener("CLIENTS")).enabledMechanisms().get(mechanism));
     }

@@ -27,6 +27,11 @@ public record PrincipalMappingExchange(
     }
 
     @Override
+    public boolean hasRepeatedNonce() {
+        return exchange.hasRepeatedNonce();
+    }
+
+    @Override
     public void dispose() {
         exchange.dispose();
     }

@@ -22,6 +22,11 @@ public interface ServerExchange {
         return null;
     }
 
+    /// Whether the accepted client has repeated its SCRAM nonce, which Kafka 4 rejects.
+    default boolean hasRepeatedNonce() {
+        return false;
+    }
+
     /// Releases the resources of the exchange. Called once, when the connection has closed or a
     /// re-authentication has replaced this exchange.
     default void dispose() {}

@@ -30,6 +30,7 @@ public final class ScramServer implements ServerMechanism {
     private final Tokens tokens;
     private final String clusterId;
     private final RandomGenerator random;
+    private final boolean servesOldClients;
 
     /// Looks up the credentials of users. Thread-safe.
     public interface Users {
@@ -51,10 +52,10 @@ public final class ScramServer implements ServerMechanism {
     /// @param expiresMs the expiry time in ms since the epoch, or [Accepted#NEVER]
     record Account(ScramCredential credential, Principal principal, long expiresMs) {}
 
-    /// Creates a server without delegation tokens.
+    /// Creates a server without delegation tokens and old clients.
     public ScramServer(
             ScramMechanism mechanism, Users users, String clusterId, RandomGenerator random) {
-        this(mechanism, users, NO_TOKENS, clusterId, random);
+        this(mechanism, users, NO_TOKENS, clusterId, random, false);
     }
 
     /// Creates a server that authenticates users and delegation tokens.
@@ -62,17 +63,20 @@ public final class ScramServer implements ServerMechanism {
     /// @param clusterId the HMAC key from which the fake credentials of unknown users are derived
     ///   (see [#decoy]); unauthenticated clients do not know it
     /// @param random must be cryptographically strong
+    /// @param servesOldClients whether to accept a [RepeatedNonce]
     public ScramServer(
             ScramMechanism mechanism,
             Users users,
             Tokens tokens,
             String clusterId,
-            RandomGenerator random) {
+            RandomGenerator random,
+            boolean servesOldClients) {
         this.mechanism = mechanism;
         this.users = users;
         this.tokens = tokens;
         this.clusterId = clusterId;
         this.random = random;
+        this.servesOldClients = servesOldClients;
     }
 
     @Override
@@ -134,6 +138,7 @@ public final class ScramServer implements ServerMechanism {
     final class Exchange implements ServerExchange {
         private final String serverNonce;
         private @Nullable FirstRound firstRound;
+        private boolean hasRepeatedNonce;
 
         /// The state that the first two messages establish.
         ///
@@ -141,7 +146,7 @@ public final class ScramServer implements ServerMechanism {
         private record FirstRound(
                 String failureReason,
                 Account account,
-                String nonce,
+                String clientNonce,
                 String header,
                 String messages) {}
 
@@ -154,6 +159,11 @@ public final class ScramServer implements ServerMechanism {
         public Outcome next(byte[] token) {
             var message = new ScramMessage(token);
             return firstRound == null ? onFirst(message) : onFinal(message, firstRound);
+        }
+
+        @Override
+        public boolean hasRepeatedNonce() {
+            return hasRepeatedNonce;
         }
 
         private Outcome onFirst(ScramMessage first) {
@@ -190,7 +200,7 @@ public final class ScramServer implements ServerMechanism {
                     new FirstRound(
                             failureReason(user, isToken),
                             account,
-                            nonce + serverNonce,
+                            nonce,
                             first.part(0) + "," + first.part(1) + ",",
                             first.from(2) + "," + response);
             return new Challenge(ScramMessage.bytes(response));
@@ -203,8 +213,15 @@ public final class ScramServer implements ServerMechanism {
             if (withoutProof == null || proof == null || binding == null) {
                 return genericRejection("the client's final SCRAM message is invalid");
             }
+            String nonce = round.clientNonce() + serverNonce;
+            hasRepeatedNonce = RepeatedNonce.isIn(last, round.clientNonce(), nonce);
+            if (hasRepeatedNonce && !servesOldClients) {
+                return genericRejection(
+                        "the client repeats its nonce, as librdkafka does before 2.6.1. Upgrade"
+                                + " it, or set odradek.legacy.requests=true");
+            }
             if (!Arrays.equals(binding, ScramMessage.bytes(round.header()))
-                    || !round.nonce().equals(last.value(1, 'r'))) {
+                    || !(hasRepeatedNonce || nonce.equals(last.value(1, 'r')))) {
                 return genericRejection(
                         "the nonce or channel binding in the client's final SCRAM message does"
                                 + " not match this exchange");

@@ -66,7 +66,8 @@ class DelegationTokenCredentialsTest {
                 _ -> null,
                 new DelegationTokenCredentials(mechanism, SECRET, () -> image, clock),
                 "cluster",
-                new Random(1));
+                new Random(1),
+                true);
     }
 
     private static Outcome authenticate(

@@ -28,6 +28,7 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -147,6 +148,40 @@ class ScramTest {
         send(server, FIRST);
 
         assertThat(text(send(server, message))).isEqualTo("rejected: null");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, pencil, CS, v=",
+        "true, pencil, CCS, v=",
+        "true, wrong, CCS, rejected: invalid password",
+        "true, pencil, CC, rejected: the nonce",
+        "true, pencil, xCS, rejected: the nonce",
+        "true, pencil, CCCS, rejected: the nonce",
+        "true, pencil, CSCS, rejected: the nonce",
+        "false, pencil, CS, v=",
+        "false, pencil, CCS, rejected: the client repeats its nonce"
+    })
+    void acceptsExactlyTheRepeatedNonceOfOldClients(
+            boolean servesOldClients, String password, String nonce, String expected) {
+        for (ScramMechanism mechanism : ScramMechanism.values()) {
+            ScramCredential pencil = credential(mechanism, "pencil");
+            ServerExchange server =
+                    new ScramServer(
+                                    mechanism,
+                                    _ -> pencil,
+                                    ScramServer.NO_TOKENS,
+                                    "cluster",
+                                    new Random(1),
+                                    servesOldClients)
+                            .begin();
+
+            assertThat(
+                            OldScramClient.exchange(
+                                    OldScramClient.to(server), mechanism, "user", password, nonce))
+                    .startsWith(expected);
+            assertThat(server.hasRepeatedNonce()).isEqualTo(nonce.equals("CCS"));
+        }
     }
 
     @Test
