@@ -38,7 +38,7 @@ final class SchemaText {
         FORMER,
         /// Karapace stores JSON with sorted keys, and generated classes inline their references.
         EQUIVALENT,
-        /// Equivalent, but nested Protobuf messages have other indexes.
+        /// Equivalent, but nested Protobuf messages or enum constants have other indexes.
         RENUMBERED,
         NONE
     }
