@@ -775,7 +775,13 @@ final class KnownFaults {
                             tested(
                                     145,
                                     "no known incident: a mirror changes its source or its records, has two writers, or mishandles open transactions at its stop",
-                                    "ClusterSimulationTest.mirrorCopiesRecordsAndOffsets")));
+                                    "ClusterSimulationTest.mirrorCopiesRecordsAndOffsets")),
+                    section(
+                            "Changes that cannot be undone",
+                            tested(
+                                    146,
+                                    "KAFKA-20661: the voter set gets addresses at which the voters cannot be reached, and no leader is elected again",
+                                    "VoterAddressesTest.keepsInvariantsUnderRandomMistakes")));
 
     private KnownFaults() {}
 

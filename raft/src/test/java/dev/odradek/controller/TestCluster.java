@@ -518,6 +518,7 @@ public final class TestCluster {
         final List<CommittedBatch> uncommitted = new ArrayList<>();
         final List<OffsetAndEpoch> snapshots = new ArrayList<>();
         public Set<Integer> voters = Set.of(CONTROLLER);
+        public Map<Integer, Short> voterLevels = Map.of();
         public short kraftVersion = 1;
         public ApiError kraftUpgrade = ApiError.NONE;
         int epoch = -1;
@@ -567,11 +568,17 @@ public final class TestCluster {
         }
 
         @Override
-        public void upgradeKraftVersion(int inEpoch, short version, Consumer<ApiError> done) {
-            if (!kraftUpgrade.isFailure()) {
+        public void upgradeKraftVersion(
+                int inEpoch, short version, boolean validateOnly, Consumer<ApiError> done) {
+            if (!kraftUpgrade.isFailure() && !validateOnly) {
                 kraftVersion = version;
             }
             done.accept(kraftUpgrade);
+        }
+
+        @Override
+        public void queryHighestLevels(String feature, Consumer<Map<Integer, Short>> onDone) {
+            onDone.accept(voterLevels);
         }
 
         @Override

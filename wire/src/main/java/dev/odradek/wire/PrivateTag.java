@@ -48,7 +48,10 @@ public enum PrivateTag {
     /// OffsetCommit: present if the offset must not replace a higher one.
     FORWARD_ONLY(0x4F58),
     /// BrokerRegistration: the only logs that have lost records since the previous registration.
-    SHORTENED_LOGS(0x4F59);
+    SHORTENED_LOGS(0x4F59),
+    /// Fetch of the metadata log: present if the sender has not reached the leader at the address
+    /// that the leader advertises.
+    MISSES_ADVERTISED(0x4F5A);
 
     private final int number;
 

@@ -21,6 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 
 /// Handles updates of finalized feature levels. Source: Kafka 4.3.1 FeatureControlManager.
 public final class FeatureControl {
@@ -29,6 +32,13 @@ public final class FeatureControl {
     private static final byte UNSAFE_DOWNGRADE = 3;
 
     private static final String KRAFT_VERSION = Feature.KRAFT_VERSION.featureName();
+
+    /// The steps of an update, in order. All but the last wait for the quorum.
+    private enum Step {
+        QUERY_VOTERS,
+        UPGRADE_QUORUM,
+        FINALIZE
+    }
 
     private final ControllerSettings settings;
     private final Quorum quorum;
@@ -44,6 +54,11 @@ public final class FeatureControl {
     /// Finalizes either all requested levels or none.
     public Decision<UpdateFeaturesResponse> update(
             ClusterView view, ControllerContext context, UpdateFeaturesRequest request) {
+        return decide(view, context, request, Step.QUERY_VOTERS);
+    }
+
+    private Decision<UpdateFeaturesResponse> decide(
+            ClusterView view, ControllerContext context, UpdateFeaturesRequest request, Step step) {
         var response = new UpdateFeaturesResponse();
         var updates = new LinkedHashMap<String, UpdateFeaturesRequest.FeatureUpdateKey>();
         for (var update : request.featureUpdates()) {
@@ -76,22 +91,24 @@ public final class FeatureControl {
         } else if (elr != null) {
             preparation.addAll(EligibleLeaders.clearedUnlessLeaderless(view));
         }
+        var metadata = updates.get(MetadataVersion.FEATURE_NAME);
+        if (step == Step.QUERY_VOTERS
+                && metadata != null
+                && metadata.maxVersionLevel() > view.version().level()
+                && !view.version().isControllerRegistrationSupported()) {
+            return after(
+                    (done, _) -> queryVoters(metadata.maxVersionLevel(), done),
+                    later -> decide(later, context, request, Step.UPGRADE_QUORUM));
+        }
         var kraft = updates.get(KRAFT_VERSION);
-        if (!request.validateOnly()
+        if (step != Step.FINALIZE
                 && kraft != null
                 && kraft.maxVersionLevel() > quorum.kraftVersion()) {
-            short level = kraft.maxVersionLevel();
-            return Decision.after(
-                    (epoch, done) ->
+            return after(
+                    (done, epoch) ->
                             quorum.upgradeKraftVersion(
-                                    epoch,
-                                    level,
-                                    error ->
-                                            done.accept(
-                                                    error.isFailure()
-                                                            ? Optional.of(errorResponse(error))
-                                                            : Optional.empty())),
-                    response);
+                                    epoch, kraft.maxVersionLevel(), request.validateOnly(), done),
+                    later -> decide(later, context, request, Step.FINALIZE));
         }
         if (context.apiVersion() <= 1) {
             for (var update : request.featureUpdates()) {
@@ -108,6 +125,54 @@ public final class FeatureControl {
         }
         records.addAll(0, preparation);
         return Decision.atomic(records, response);
+    }
+
+    /// Defers the rest of an update until `action` has succeeded in the current epoch.
+    private static Decision<UpdateFeaturesResponse> after(
+            ObjIntConsumer<Consumer<ApiError>> action,
+            Function<ClusterView, Decision<UpdateFeaturesResponse>> rest) {
+        return Decision.after(
+                new Decision.Prerequisite<UpdateFeaturesResponse>() {
+                    @Override
+                    public void run(int epoch, Consumer<Optional<UpdateFeaturesResponse>> done) {
+                        action.accept(
+                                error ->
+                                        done.accept(
+                                                error.isFailure()
+                                                        ? Optional.of(errorResponse(error))
+                                                        : Optional.empty()),
+                                epoch);
+                    }
+
+                    @Override
+                    public Function<ClusterView, Decision<UpdateFeaturesResponse>> next(
+                            Function<ClusterView, Decision<UpdateFeaturesResponse>> before) {
+                        return rest;
+                    }
+                },
+                new UpdateFeaturesResponse());
+    }
+
+    /// Checks the voters of a cluster whose controllers do not register yet. A voter stops at a
+    /// level that it does not know, and the level cannot be lowered again. One that is down does
+    /// not block the upgrade.
+    private void queryVoters(short level, Consumer<ApiError> done) {
+        quorum.queryHighestLevels(
+                MetadataVersion.FEATURE_NAME,
+                levels ->
+                        done.accept(
+                                levels.entrySet().stream()
+                                        .filter(voter -> voter.getValue() < level)
+                                        .map(voter ->
+                                                invalid(
+                                                        MetadataVersion.FEATURE_NAME,
+                                                        level,
+                                                        "Controller %d only supports versions up to %d"
+                                                                .formatted(
+                                                                        voter.getKey(),
+                                                                        voter.getValue())))
+                                        .findFirst()
+                                        .orElse(ApiError.NONE)));
     }
 
     private static UpdateFeaturesResponse errorResponse(ApiError error) {

@@ -7,6 +7,7 @@ import dev.odradek.raft.driver.NodeContacts;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -21,9 +22,14 @@ public interface Quorum extends MetadataAppender {
     /// Finalizes a higher `kraft.version`, which the quorum stores in its own control records.
     ///
     /// @param epoch the epoch in which the caller was notified that this node is the leader
+    /// @param validateOnly whether to only verify that the upgrade is possible
     /// @param done called once, on any thread; with [ApiError#NONE] when the upgrade is committed
     ///   and visible in [#kraftVersion()]
-    void upgradeKraftVersion(int epoch, short version, Consumer<ApiError> done);
+    void upgradeKraftVersion(
+            int epoch, short version, boolean validateOnly, Consumer<ApiError> done);
+
+    /// See [MetadataQuorum#queryHighestLevels].
+    void queryHighestLevels(String feature, Consumer<Map<Integer, Short>> onDone);
 
     /// The node IDs of the voters.
     Set<Integer> voterIds();
@@ -67,15 +73,21 @@ public interface Quorum extends MetadataAppender {
             }
 
             @Override
-            public void upgradeKraftVersion(int epoch, short version, Consumer<ApiError> done) {
+            public void upgradeKraftVersion(
+                    int epoch, short version, boolean validateOnly, Consumer<ApiError> done) {
                 quorum.requests()
                         .upgradeKraftVersion(
                                 epoch,
                                 version,
-                                false,
+                                validateOnly,
                                 upgrade ->
                                         done.accept(
                                                 new ApiError(upgrade.error(), upgrade.message())));
+            }
+
+            @Override
+            public void queryHighestLevels(String feature, Consumer<Map<Integer, Short>> onDone) {
+                quorum.queryHighestLevels(feature, onDone);
             }
 
             @Override

@@ -69,6 +69,9 @@ public sealed interface Effect {
     record Send(int to, List<QuorumEndpoint> endpoints, long number, Request request)
             implements Effect {}
 
+    /// Logs a problem that the operator must fix. The same message may recur often.
+    record Warn(String message) implements Effect {}
+
     /// Starts downloading a snapshot, and discards any partial download.
     record BeginDownload(OffsetAndEpoch id) implements Effect {}
 
@@ -125,6 +128,9 @@ public sealed interface Effect {
 
         /// An ApiVersions request, which queries the supported `kraft.version` range.
         record Versions() implements Request {}
+
+        /// A request of the leader that changes nothing, and that only `recipient` accepts.
+        record Probe(ReplicaKey recipient, int epoch) implements Request {}
 
         /// A request that reports this replica's endpoints and supported versions.
         record UpdateVoter(int epoch) implements Request {}

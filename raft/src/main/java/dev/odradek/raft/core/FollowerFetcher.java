@@ -61,10 +61,7 @@ final class FollowerFetcher {
         } else {
             membership.postpone(nowMs);
         }
-        if (state.route.beforeRequest(r, requests.nextNumber())) {
-            state.notifyLeaderChange(-1);
-        }
-        requests.sendIfReady(r.leaderId(), state.route.endpoints(r), request, nowMs);
+        requests.sendIfReady(r.leaderId(), r.leaderEndpoints(), request, nowMs);
     }
 
     private Effect.Request nextFetch(Role.Follower r) {
@@ -186,7 +183,6 @@ final class FollowerFetcher {
             }
             leaderHighWatermark = e.highWatermark();
         }
-        state.route.onSuccess(e.number());
         state.onFollowedLeader();
         state.update(r.withSuccessfulFetch(nowMs + config.fetchTimeoutMs()));
     }
@@ -259,7 +255,6 @@ final class FollowerFetcher {
         } else {
             state.update(next.downloading(new Role.Download(e.id(), position)));
         }
-        state.route.onSuccess(e.number());
         state.onFollowedLeader();
     }
 }

@@ -46,6 +46,8 @@ final class LeaderHandler {
         }
         long knownBefore = leader.state().highWatermark();
         Effect.Response response = fetch(e, leader.state(), nowMs);
+        leader.state().onFetchArrived(e, nowMs);
+        leader.probes().onFetch(e.replica());
         boolean nothingNew =
                 response instanceof Effect.Response.Empty empty
                         && empty.highWatermark() <= e.highWatermark();
@@ -88,6 +90,7 @@ final class LeaderHandler {
         } else {
             if (state.role() instanceof Role.Leader leader) {
                 leader.state().recordContact(e.replica(), nowMs);
+                leader.state().onRequestArrived(e.replica(), nowMs);
             }
             effects.respond(
                     e.replyTo(),
@@ -143,7 +146,6 @@ final class LeaderHandler {
     // --- Timers ----------------------------------------------------------------------------------
 
     void drive(Role.Leader leader, long nowMs) {
-        leader.voterChange().expire(nowMs);
         completeFetches(leader, leader.fetches().takeExpired(nowMs), nowMs);
         if (nowMs >= leader.state().beginEpochAtMs()) {
             for (ReplicaState voter : leader.state().takeNonFetchingVoters(nowMs)) {

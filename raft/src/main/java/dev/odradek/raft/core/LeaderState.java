@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The leader's view of the other replicas in its epoch: their progress, the resulting high
 /// watermark, and whether a majority is still fetching. Source: KIP-595, KIP-835 (check quorum),
@@ -68,6 +70,44 @@ final class LeaderState {
         progress(replica).fetched(offset, leaderEnd, nowMs);
         recordContact(replica, nowMs);
         return isVoter(replica) && maybeAdvance();
+    }
+
+    void onRequestArrived(ReplicaKey replica, long nowMs) {
+        ReplicaState known = known(replica);
+        if (known != null) {
+            known.lastRequestMs = nowMs;
+        }
+    }
+
+    /// A replica learns the advertised address from a response, so the absence of its report counts
+    /// only once it has a record of this epoch and a high watermark. Kafka never reports, but it
+    /// fetches from the advertised address.
+    void onFetchArrived(RaftEvent.FetchRequested e, long nowMs) {
+        onRequestArrived(e.replica(), nowMs);
+        ReplicaState known = known(e.replica());
+        if (known != null && e.missesAdvertised()) {
+            known.leaderAddress = ReplicaState.LeaderAddress.MISSED;
+        } else if (known != null && e.lastEpoch() == e.epoch() && e.highWatermark() >= 0) {
+            known.leaderAddress = ReplicaState.LeaderAddress.REACHED;
+        }
+    }
+
+    /// Returns the state of a voter or an observer, or null if it has none.
+    @Nullable ReplicaState known(ReplicaKey replica) {
+        return isVoter(replica) ? voters.get(replica.id()) : observers.get(replica);
+    }
+
+    /// Returns the IDs of the other voters in `voterSet` that fail a test. The list is empty if the
+    /// rest are a majority.
+    List<Integer> missingForMajority(VoterSet voterSet, Predicate<ReplicaState> test) {
+        var missing = new ArrayList<Integer>();
+        for (int id : voterSet.ids()) {
+            ReplicaState voter = voters.get(id);
+            if (id != local.id() && (voter == null || !test.test(voter))) {
+                missing.add(id);
+            }
+        }
+        return voterSet.size() - missing.size() > voterSet.size() / 2 ? List.of() : missing;
     }
 
     /// Records contact from a voter for the check-quorum timer.

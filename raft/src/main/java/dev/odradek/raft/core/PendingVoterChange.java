@@ -1,6 +1,7 @@
 package dev.odradek.raft.core;
 
 import dev.odradek.wire.ErrorCode;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The voter set change in progress on the leader, and the request that waits for it. At most one
@@ -26,6 +27,21 @@ final class PendingVoterChange {
             long replyTo, long deadlineMs, VoterNode voter, boolean ackWhenCommitted)
             implements Change {}
 
+    /// A condition for writing a voter set.
+    interface Precondition {
+        /// Returns null if the condition holds.
+        @Nullable Obstacle obstacle();
+    }
+
+    /// The leader is waiting for evidence that the quorum would work with the new voter set.
+    private record Verifying(
+            long replyTo,
+            long deadlineMs,
+            ErrorCode error,
+            Precondition precondition,
+            LongConsumer proceed)
+            implements Change {}
+
     /// The new voter set is being written and committed.
     ///
     /// @param offset the offset of its record, or [#NOT_IN_LOG] until it is appended
@@ -47,6 +63,19 @@ final class PendingVoterChange {
         return change instanceof AwaitingVersions awaiting && awaiting.voter().key().id() == voterId
                 ? awaiting
                 : null;
+    }
+
+    /// Starts a change that waits for a precondition.
+    ///
+    /// @param error the response if the precondition does not hold by `deadlineMs`
+    /// @param proceed called with the current time once it holds; must write or respond
+    void verify(
+            long replyTo,
+            long deadlineMs,
+            ErrorCode error,
+            Precondition precondition,
+            LongConsumer proceed) {
+        change = new Verifying(replyTo, deadlineMs, error, precondition, proceed);
     }
 
     void write(long replyTo, long deadlineMs, boolean responded) {
@@ -74,8 +103,17 @@ final class PendingVoterChange {
         return change == null ? Long.MAX_VALUE : change.deadlineMs();
     }
 
-    void expire(long nowMs) {
-        if (nowMs >= deadlineMs()) {
+    /// Continues or fails a change that waits. Called after every event.
+    void drive(long nowMs) {
+        if (change instanceof Verifying verifying) {
+            Obstacle obstacle = verifying.precondition().obstacle();
+            if (obstacle == null) {
+                change = null;
+                verifying.proceed().accept(nowMs);
+            } else if (obstacle.isFinal() || nowMs >= verifying.deadlineMs()) {
+                finish(verifying.error(), obstacle.reason());
+            }
+        } else if (nowMs >= deadlineMs()) {
             finish(
                     ErrorCode.REQUEST_TIMED_OUT,
                     "The voter change timed out; it may still complete");

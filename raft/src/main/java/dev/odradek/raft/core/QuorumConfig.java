@@ -33,6 +33,12 @@ public record QuorumConfig(
         bootstrapServers = List.copyOf(bootstrapServers);
     }
 
+    /// Returns the first of a controller's `controller.listener.names`, through which it connects
+    /// to other replicas.
+    String listener() {
+        return local.endpoints().isEmpty() ? "" : local.endpoints().getFirst().listener();
+    }
+
     /// Returns Kafka's defaults, for a replica that finds the other nodes through its voter set
     /// alone.
     public static QuorumConfig of(VoterNode local, boolean mayBecomeVoter) {

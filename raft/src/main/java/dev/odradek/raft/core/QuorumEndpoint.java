@@ -4,4 +4,14 @@ package dev.odradek.raft.core;
 ///
 /// @param listener the listener name, in upper case
 /// @param port 1 to 65535
-public record QuorumEndpoint(String listener, String host, int port) {}
+public record QuorumEndpoint(String listener, String host, int port) {
+    /// Returns `host:port`.
+    public String address() {
+        return host + ":" + port;
+    }
+
+    /// Compares the endpoints without their listener names.
+    public boolean hasSameAddress(QuorumEndpoint other) {
+        return port == other.port && host.equals(other.host);
+    }
+}

@@ -18,7 +18,6 @@ final class QuorumState {
     private final RandomGenerator random;
     private final RequestManager requests;
     private final StepEffects effects;
-    final LeaderRoute route;
     private Role role = new Role.Unattached(0, ElectionState.NO_LEADER, null, 0);
     private long highWatermark = LeaderState.UNKNOWN;
     private boolean abstaining;
@@ -39,7 +38,6 @@ final class QuorumState {
         this.random = random;
         this.requests = requests;
         this.effects = effects;
-        this.route = new LeaderRoute(voters);
     }
 
     /// Enters the initial role.
@@ -304,7 +302,8 @@ final class QuorumState {
                         new LeaderState(
                                 local, voterSet, startOffset, config.fetchTimeoutMs(), nowMs),
                         new FetchPurgatory(),
-                        new PendingVoterChange(effects));
+                        new PendingVoterChange(effects),
+                        new AddressProbes(config, candidate.epoch(), requests, effects));
         persist();
         notifyLeaderChange(startOffset);
         short kraftVersion = voters.lastKraftVersion();
@@ -320,14 +319,18 @@ final class QuorumState {
 
     /// Returns the voter set to write at the start of the epoch, or null if none is needed. The set
     /// is written if it exists only in the bootstrap snapshot, or if this node's entry is outdated.
+    /// A new address is left to [VoterChanges], which waits until other voters have reached it.
     private @Nullable VoterSet votersToWrite(VoterSet voterSet) {
         Long offset = voters.lastOffset();
         Invariant.check(offset != null, "kraft.version 1 without voters in log or snapshot");
         VoterNode known = voterSet.get(local.key().id());
-        boolean changed = known != null && known.key().matches(local.key()) && !known.equals(local);
-        return offset != null && (offset == VoterHistory.BOOTSTRAP_OFFSET || changed)
-                ? voterSet.withUpdatedVoter(local)
-                : null;
+        if (known != null
+                && known.key().matches(local.key())
+                && !known.equals(local)
+                && (voterSet.size() == 1 || known.hasAddressOf(local, config.listener()))) {
+            return voterSet.withUpdatedVoter(local);
+        }
+        return offset != null && offset == VoterHistory.BOOTSTRAP_OFFSET ? voterSet : null;
     }
 
     void becomeFollower(int epoch, int leaderId, List<QuorumEndpoint> endpoints, long nowMs) {
@@ -414,6 +417,6 @@ final class QuorumState {
     void notifyLeaderChange(long epochStartOffset) {
         effects.add(
                 new Effect.ChangeLeader(
-                        leaderId(), epoch(), route.endpoints(role), epochStartOffset));
+                        leaderId(), epoch(), role.leaderEndpoints(), epochStartOffset));
     }
 }

@@ -25,6 +25,7 @@ public final class RaftCore {
     private final StepEffects effects = new StepEffects();
     private final RequestManager requests;
     final QuorumState state;
+    private final LeaderHints hints;
     private final Elections elections;
     private final LeaderHandler leading;
     private final FollowerFetcher following;
@@ -49,7 +50,7 @@ public final class RaftCore {
         this.requests = new RequestManager(config, effects);
         this.state = new QuorumState(config, log, voters, random, requests, effects);
         state.initialize(stored, nowMs);
-        var hints = new LeaderHints(local.id(), state);
+        this.hints = new LeaderHints(local.id(), state);
         this.elections = new Elections(config, log, state, hints, requests, effects);
         this.leading = new LeaderHandler(local.id(), log, state, requests, effects);
         this.following = new FollowerFetcher(config, log, state, hints, requests, effects);
@@ -104,6 +105,13 @@ public final class RaftCore {
             case RaftEvent.FetchResponded e -> following.onFetchResponse(e, nowMs);
             case RaftEvent.SnapshotResponded e -> following.onSnapshotResponse(e, nowMs);
             case RaftEvent.VersionsResponded e -> voterChanges.onVersionsResponse(e, nowMs);
+            case RaftEvent.LeaderReported e ->
+                    hints.handleCommonResponse(e.error(), e.leader(), nowMs);
+            case RaftEvent.ProbeResponded e -> {
+                if (state.role() instanceof Role.Leader leader) {
+                    leader.probes().onResponse(e);
+                }
+            }
             case RaftEvent.MembershipResponded e -> following.onMembershipResponse(e, nowMs);
             case RaftEvent.RequestFailed e -> onRequestFailed(e, nowMs);
             case RaftEvent.Appended _ -> {
@@ -185,6 +193,7 @@ public final class RaftCore {
                     state.becomeResigned(r, nowMs);
                     drive(nowMs);
                 } else {
+                    voterChanges.drive(r, nowMs);
                     leading.drive(r, nowMs);
                 }
             }

@@ -42,6 +42,8 @@ public sealed interface RaftEvent {
             implements RaftEvent {}
 
     /// @param highWatermark the fetching replica's high watermark, or -1 if unknown or unspecified
+    /// @param missesAdvertised whether the replica has not reached the leader at its advertised
+    ///   address
     record FetchRequested(
             long replyTo,
             ReplicaKey replica,
@@ -50,7 +52,8 @@ public sealed interface RaftEvent {
             int lastEpoch,
             long highWatermark,
             int maxWaitMs,
-            int bytesMax)
+            int bytesMax,
+            boolean missesAdvertised)
             implements RaftEvent {}
 
     /// @param sizeBytes the size of the snapshot, or null if this node does not have it
@@ -81,12 +84,19 @@ public sealed interface RaftEvent {
     record KraftUpgradeRequested(long replyTo, int epoch, short version, boolean validateOnly)
             implements RaftEvent {}
 
-    /// @param leader the leader and epoch in the response
+    /// A response that shows whether the intended replica has sent it.
+    sealed interface ReplicaResponse extends RaftEvent {
+        ErrorCode error();
+
+        /// Returns the leader and epoch in the response.
+        LeaderHint leader();
+    }
+
     record VoteResponded(int from, long number, ErrorCode error, LeaderHint leader, boolean granted)
-            implements RaftEvent {}
+            implements ReplicaResponse {}
 
     record BeginEpochResponded(int from, long number, ErrorCode error, LeaderHint leader)
-            implements RaftEvent {}
+            implements ReplicaResponse {}
 
     record EndEpochResponded(int from, long number, ErrorCode error, LeaderHint leader)
             implements RaftEvent {}
@@ -102,7 +112,7 @@ public sealed interface RaftEvent {
             @Nullable OffsetAndEpoch diverging,
             @Nullable OffsetAndEpoch snapshot,
             RecordBytes records)
-            implements RaftEvent {}
+            implements ReplicaResponse {}
 
     /// @param sizeBytes the size of the whole snapshot
     record SnapshotResponded(
@@ -114,7 +124,15 @@ public sealed interface RaftEvent {
             long position,
             long sizeBytes,
             RecordBytes bytes)
-            implements RaftEvent {}
+            implements ReplicaResponse {}
+
+    /// An unidentified replica has responded to a copy of a request.
+    record LeaderReported(ErrorCode error, LeaderHint leader) implements RaftEvent {}
+
+    /// The outcome of [Effect.Request.Probe].
+    ///
+    /// @param error NONE if the recipient has responded, NETWORK_EXCEPTION if no controller has
+    record ProbeResponded(int from, long number, ErrorCode error) implements RaftEvent {}
 
     /// The response to [Effect.Request.Versions]. The range is 0 to 0 if the response does not list
     /// `kraft.version`.

@@ -5,6 +5,18 @@ import java.util.List;
 /// The progress of a replica, as the leader sees it. Times are in milliseconds on the core's clock,
 /// and -1 means never. Source: Kafka class LeaderState.ReplicaState.
 public final class ReplicaState {
+    /// Whether the replica has reached the leader at its advertised address.
+    enum LeaderAddress {
+        UNKNOWN,
+        REACHED,
+        MISSED
+    }
+
+    LeaderAddress leaderAddress = LeaderAddress.UNKNOWN;
+    // The arrival of the last request. In contrast, `lastFetchMs` also advances when a delayed
+    // fetch completes, although its sender may be down by then.
+    long lastRequestMs = -1;
+
     private ReplicaKey key;
     private List<QuorumEndpoint> endpoints;
     private long endOffset = -1;

@@ -36,8 +36,12 @@ final class RequestManager {
         return true;
     }
 
-    long nextNumber() {
-        return lastNumber + 1;
+    /// Sends a request that neither waits for the other requests to the replica nor delays them.
+    ///
+    /// @return the number of the request
+    long sendAlongside(int to, QuorumEndpoint endpoint, Effect.Request request) {
+        effects.add(new Effect.Send(to, List.of(endpoint), ++lastNumber, request));
+        return lastNumber;
     }
 
     /// @return the number of the request

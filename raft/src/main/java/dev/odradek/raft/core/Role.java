@@ -69,12 +69,14 @@ sealed interface Role {
     /// @param local this replica
     /// @param fetches the delayed fetches
     /// @param voterChange the voter change in progress
+    /// @param probes the addresses that this leader has tested
     record Leader(
             int epoch,
             VoterNode local,
             LeaderState state,
             FetchPurgatory fetches,
-            PendingVoterChange voterChange)
+            PendingVoterChange voterChange,
+            AddressProbes probes)
             implements Role {
         @Override
         public int leaderId() {

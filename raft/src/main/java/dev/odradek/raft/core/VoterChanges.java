@@ -1,17 +1,28 @@
 package dev.odradek.raft.core;
 
 import dev.odradek.wire.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The leader's handling of voter set changes. Changes run one at a time, because overlapping
 /// changes could produce disjoint majorities. A new change is rejected until the previous one is
 /// committed, even if the request for the previous change has already timed out.
 ///
+/// Only a leader can correct a voter set, so one that elects no leader would be final. Unlike
+/// Kafka, the leader therefore writes no address at which the voter has not responded, and removes
+/// no voter unless a majority of the others is running.
+///
 /// Source: KIP-853; the order of the checks and the error codes follow Kafka 4.3.1.
 final class VoterChanges {
     private static final long CAUGHT_UP_WITHIN_MS = 3_600_000;
     private static final short DYNAMIC_VOTERS_VERSION = 1;
+    private static final long NO_REQUEST = -1;
+
+    // A voter cannot fetch while its update waits for a probe, so the wait is limited to the fetch
+    // timeout divided by this value. The voter's next attempt finds the result of a slower probe.
+    private static final int UPDATE_WAIT_DIVISOR = 4;
 
     private final QuorumConfig config;
     private final QuorumState state;
@@ -83,8 +94,14 @@ final class VoterChanges {
                         ErrorCode.VOTER_NOT_FOUND,
                         "Cannot remove voter " + e.voter() + " from the voter set " + voters);
             } else {
-                leader.voterChange().write(e.replyTo(), nowMs + config.requestTimeoutMs(), false);
-                effects.changeLog(new Effect.AppendVoters(voters.minus(e.voter())));
+                VoterSet remaining = voters.minus(e.voter());
+                leader.voterChange()
+                        .verify(
+                                e.replyTo(),
+                                nowMs + config.requestTimeoutMs(),
+                                ErrorCode.REQUEST_TIMED_OUT,
+                                () -> majorityObstacle(leader, e.voter(), remaining, nowMs),
+                                atMs -> write(leader, e.replyTo(), true, remaining, atMs));
             }
         }
     }
@@ -102,29 +119,48 @@ final class VoterChanges {
             effects.reject(e.replyTo(), ErrorCode.INVALID_REQUEST);
             return;
         }
-        if (!(state.role() instanceof Role.Leader leader)
-                || leader.voterChange().exists()
-                || leader.state().highWatermark() == LeaderState.UNKNOWN
-                || (hasVotersInLog() && !state.isVoterSetCommitted(leader))) {
+        if (!(state.role() instanceof Role.Leader leader) || isBusy(leader)) {
             effects.reject(e.replyTo(), ErrorCode.REQUEST_TIMED_OUT);
             return;
         }
         VoterSet voters = hasVotersInLog() ? state.voters() : leader.state().describedVoters();
+        VoterNode known = voters.get(voter.key().id());
         if (!voter.supportsKraftVersion(state.kraftVersion())) {
             effects.reject(e.replyTo(), ErrorCode.INVALID_REQUEST);
-        } else if (hasVotersInLog()
-                ? !voters.contains(voter.key())
-                : voters.get(voter.key().id()) == null) {
+        } else if (known == null || (hasVotersInLog() && !voters.contains(voter.key()))) {
             effects.reject(e.replyTo(), ErrorCode.VOTER_NOT_FOUND);
         } else {
+            leader.state().recordContact(voter.key(), nowMs);
             if (!hasVotersInLog()) {
                 leader.state().describedVoters(voters.withUpdatedVoter(voter));
-            } else if (!voter.equals(voters.get(voter.key().id()))) {
-                effects.changeLog(new Effect.AppendVoters(voters.withUpdatedVoter(voter)));
+                // Probe now, because the voter may be down at the time of the upgrade.
+                leader.probes().start(voter, nowMs);
+                effects.respond(e.replyTo(), new Effect.Response.Accepted());
+            } else if (voter.equals(known)) {
+                effects.respond(e.replyTo(), new Effect.Response.Accepted());
+            } else if (voter.hasAddressOf(known, config.listener())) {
+                write(leader, e.replyTo(), false, voters.withUpdatedVoter(voter), nowMs);
+            } else {
+                updateAddress(leader, e.replyTo(), voter, nowMs);
             }
-            leader.state().recordContact(voter.key(), nowMs);
-            effects.respond(e.replyTo(), new Effect.Response.Accepted());
         }
+    }
+
+    /// The error is REQUEST_TIMED_OUT whatever the cause, because INVALID_REQUEST stops a Kafka
+    /// controller.
+    private void updateAddress(Role.Leader leader, long replyTo, VoterNode voter, long nowMs) {
+        AddressProbes probes = leader.probes();
+        // A voter with a wrong address keeps retrying, and must not hold up other changes.
+        long waitMs = probes.hasFailed(voter) ? 0 : config.fetchTimeoutMs() / UPDATE_WAIT_DIVISOR;
+        probes.start(voter, nowMs);
+        VoterSet updated = state.voters().withUpdatedVoter(voter);
+        leader.voterChange()
+                .verify(
+                        replyTo,
+                        nowMs + waitMs,
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        () -> probes.obstacle(voter),
+                        atMs -> write(leader, replyTo, false, updated, atMs));
     }
 
     /// Upgrades `kraft.version` to 1, which also writes the voters to the log.
@@ -146,12 +182,26 @@ final class VoterChanges {
             if (upgradeError != null) {
                 effects.rejectVoterChange(
                         e.replyTo(), ErrorCode.INVALID_UPDATE_VERSION, upgradeError);
-            } else if (e.validateOnly()) {
-                effects.respond(e.replyTo(), new Effect.Response.Accepted());
             } else {
-                leader.voterChange().write(e.replyTo(), nowMs + config.requestTimeoutMs(), false);
-                effects.changeLog(new Effect.AppendKraftVersion(e.version(), voters));
+                otherVoters(voters).forEach(voter -> leader.probes().start(voter, nowMs));
+                leader.voterChange()
+                        .verify(
+                                e.replyTo(),
+                                nowMs + config.requestTimeoutMs(),
+                                ErrorCode.INVALID_UPDATE_VERSION,
+                                () -> upgradeObstacle(leader, voters),
+                                atMs -> upgrade(leader, e, voters, atMs));
             }
+        }
+    }
+
+    private void upgrade(
+            Role.Leader leader, RaftEvent.KraftUpgradeRequested e, VoterSet voters, long nowMs) {
+        if (e.validateOnly()) {
+            effects.respond(e.replyTo(), new Effect.Response.Accepted());
+        } else {
+            leader.voterChange().write(e.replyTo(), nowMs + config.requestTimeoutMs(), false);
+            effects.changeLog(new Effect.AppendKraftVersion(e.version(), voters));
         }
     }
 
@@ -173,11 +223,15 @@ final class VoterChanges {
     /// Whether a voter lacks an ID, a directory ID, or an endpoint for the first of
     /// `controller.listener.names`, through which replicas connect to each other.
     private boolean isMalformed(VoterNode voter) {
-        List<QuorumEndpoint> own = config.local().endpoints();
-        String listener = own.isEmpty() ? "" : own.getFirst().listener();
         return voter.key().id() < 0
                 || !voter.key().hasDirectoryId()
-                || voter.endpoints().stream().noneMatch(e -> e.listener().equals(listener));
+                || voter.endpoint(config.listener()) == null;
+    }
+
+    private boolean isBusy(Role.Leader leader) {
+        return leader.voterChange().exists()
+                || leader.state().highWatermark() == LeaderState.UNKNOWN
+                || (hasVotersInLog() && !state.isVoterSetCommitted(leader));
     }
 
     private boolean mayChange(long replyTo, Role.Leader leader) {
@@ -211,6 +265,108 @@ final class VoterChanges {
 
     private boolean hasVotersInLog() {
         return state.kraftVersion() >= DYNAMIC_VOTERS_VERSION;
+    }
+
+    /// Continues the pending change, and stores this leader's new address once the other voters
+    /// have reached it there.
+    void drive(Role.Leader leader, long nowMs) {
+        leader.voterChange().drive(nowMs);
+        VoterNode local = config.local();
+        VoterNode stored = state.voters().get(local.key().id());
+        if (hasVotersInLog()
+                && stored != null
+                && stored.key().matches(local.key())
+                && !stored.hasAddressOf(local, config.listener())
+                && !isBusy(leader)
+                && ownAddressObstacle(leader) == null) {
+            leader.voterChange().write(NO_REQUEST, nowMs + config.requestTimeoutMs(), true);
+            effects.changeLog(new Effect.AppendVoters(state.voters().withUpdatedVoter(local)));
+        }
+    }
+
+    private void write(
+            Role.Leader leader,
+            long replyTo,
+            boolean ackWhenCommitted,
+            VoterSet voters,
+            long nowMs) {
+        leader.voterChange().write(replyTo, nowMs + config.requestTimeoutMs(), !ackWhenCommitted);
+        effects.changeLog(new Effect.AppendVoters(voters));
+        if (!ackWhenCommitted) {
+            effects.respond(replyTo, new Effect.Response.Accepted());
+        }
+    }
+
+    // --- Preconditions ---------------------------------------------------------------------------
+
+    private List<VoterNode> otherVoters(VoterSet voters) {
+        return List.copyOf(voters.minus(config.local().key()).voters());
+    }
+
+    /// Reports all wrong addresses together, so that one round of restarts can correct them.
+    private @Nullable Obstacle upgradeObstacle(Role.Leader leader, VoterSet voters) {
+        var reasons = new ArrayList<String>();
+        boolean isFinal = true;
+        for (VoterNode voter : voters.voters()) {
+            Obstacle obstacle =
+                    voter.key().id() == leader.leaderId()
+                            ? ownAddressObstacle(leader)
+                            : leader.probes().obstacle(voter);
+            if (obstacle != null) {
+                reasons.add(obstacle.reason());
+                isFinal &= obstacle.isFinal();
+            }
+        }
+        return reasons.isEmpty() ? null : new Obstacle(String.join(". ", reasons), isFinal);
+    }
+
+    /// Returns null if a majority has reached this leader at its advertised address, and no voter
+    /// reports that it has not.
+    private @Nullable Obstacle ownAddressObstacle(Role.Leader leader) {
+        LeaderState followers = leader.state();
+        for (ReplicaState voter : followers.voters().values()) {
+            if (voter.leaderAddress == ReplicaState.LeaderAddress.MISSED) {
+                return new Obstacle(describeMiss(voter.key().id()), false);
+            }
+        }
+        List<Integer> missing =
+                followers.missingForMajority(
+                        state.voters(),
+                        voter -> voter.leaderAddress == ReplicaState.LeaderAddress.REACHED);
+        return missing.isEmpty()
+                ? null
+                : new Obstacle(
+                        "The voters " + missing + " have not caught up yet; retry later", false);
+    }
+
+    private String describeMiss(int nodeId) {
+        VoterNode local = config.local();
+        return ("Controller %d cannot reach the active controller %d at its advertised address %s."
+                        + " Correct advertised.listeners on node %2$d")
+                .formatted(nodeId, local.key().id(), local.endpoints().getFirst().address());
+    }
+
+    private @Nullable Obstacle additionObstacle(Role.Leader leader, VoterNode voter) {
+        ReplicaState observer = leader.state().known(voter.key());
+        return observer != null && observer.leaderAddress == ReplicaState.LeaderAddress.MISSED
+                ? new Obstacle(describeMiss(voter.key().id()), true)
+                : leader.probes().obstacle(voter);
+    }
+
+    /// Returns null if a majority of the remaining voters has sent a request after `sinceMs`.
+    private static @Nullable Obstacle majorityObstacle(
+            Role.Leader leader, ReplicaKey removed, VoterSet remaining, long sinceMs) {
+        List<Integer> missing =
+                leader.state()
+                        .missingForMajority(remaining, voter -> voter.lastRequestMs > sinceMs);
+        return missing.isEmpty()
+                ? null
+                : new Obstacle(
+                        ("Removing voter %d would leave the quorum without a running majority,"
+                                        + " because the voters %s do not fetch. Start them, or"
+                                        + " remove them first")
+                                .formatted(removed.id(), missing),
+                        false);
     }
 
     // --- ApiVersions response of the new voter ---------------------------------------------------
@@ -248,11 +404,15 @@ final class VoterChanges {
                     ErrorCode.REQUEST_TIMED_OUT,
                     "Voter " + voter.key() + " has not caught up with the leader's log yet");
         } else {
-            change.write(awaiting.replyTo(), awaiting.deadlineMs(), !awaiting.ackWhenCommitted());
-            if (!awaiting.ackWhenCommitted()) {
-                effects.respond(awaiting.replyTo(), new Effect.Response.Accepted());
-            }
-            effects.changeLog(new Effect.AppendVoters(state.voters().plus(voter)));
+            VoterSet voters = state.voters().plus(voter);
+            long replyTo = awaiting.replyTo();
+            leader.probes().start(voter, nowMs);
+            change.verify(
+                    replyTo,
+                    awaiting.deadlineMs(),
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    () -> additionObstacle(leader, voter),
+                    atMs -> write(leader, replyTo, awaiting.ackWhenCommitted(), voters, atMs));
         }
     }
 
@@ -262,7 +422,12 @@ final class VoterChanges {
             leader.voterChange()
                     .finish(
                             ErrorCode.REQUEST_TIMED_OUT,
-                            "Voter " + awaiting.voter().key() + " did not respond at its endpoint");
+                            "Voter "
+                                    + awaiting.voter().key()
+                                    + " did not respond at its endpoint "
+                                    + Objects.requireNonNull(
+                                                    awaiting.voter().endpoint(config.listener()))
+                                            .address());
         }
     }
 }

@@ -39,6 +39,21 @@ public record VoterNode(
         return Objects.hash(key, Set.copyOf(endpoints), kraftVersionMin, kraftVersionMax);
     }
 
+    /// Returns the endpoint of a listener, or null if the voter has none.
+    @Nullable QuorumEndpoint endpoint(String listener) {
+        for (QuorumEndpoint endpoint : endpoints) {
+            if (endpoint.listener().equals(listener)) {
+                return endpoint;
+            }
+        }
+        return null;
+    }
+
+    /// Whether both have the same endpoint for a listener.
+    boolean hasAddressOf(VoterNode other, String listener) {
+        return Objects.equals(endpoint(listener), other.endpoint(listener));
+    }
+
     public boolean supportsKraftVersion(short version) {
         return version >= kraftVersionMin && version <= kraftVersionMax;
     }

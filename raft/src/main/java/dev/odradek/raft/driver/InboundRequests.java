@@ -7,6 +7,7 @@ import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.store.MetadataStore;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AddRaftVoterRequest;
 import dev.odradek.wire.message.BeginQuorumEpochRequest;
@@ -118,7 +119,8 @@ final class InboundRequests {
                 p.lastFetchedEpoch(),
                 p.highWatermark(),
                 request.maxWaitMs(),
-                request.maxBytes());
+                request.maxBytes(),
+                PrivateTag.MISSES_ADVERTISED.find(request.unknownTaggedFields()) != null);
     }
 
     /// Returns the sender's node ID, whose field depends on the request's version.

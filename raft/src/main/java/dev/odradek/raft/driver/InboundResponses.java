@@ -31,6 +31,9 @@ final class InboundResponses {
 
     /// Returns the event for the outcome of a request.
     static RaftEvent event(Effect.Send send, QuorumPeers.Outcome outcome) {
+        if (send.request() instanceof Effect.Request.Probe) {
+            return new RaftEvent.ProbeResponded(send.to(), send.number(), probeResult(outcome));
+        }
         return switch (outcome) {
             case QuorumPeers.Outcome.Failed f ->
                     new RaftEvent.RequestFailed(send.to(), send.number(), f.connectionRefused());
@@ -50,6 +53,18 @@ final class InboundResponses {
                         default -> failed(send);
                     };
         };
+    }
+
+    private static ErrorCode probeResult(QuorumPeers.Outcome outcome) {
+        if (!(outcome instanceof QuorumPeers.Outcome.Responded(VoteResponse r))) {
+            return ErrorCode.NETWORK_EXCEPTION;
+        }
+        if (r.errorCode() != 0) {
+            return ErrorCode.of(r.errorCode());
+        }
+        return r.topics().isEmpty() || r.topics().getFirst().partitions().isEmpty()
+                ? ErrorCode.NETWORK_EXCEPTION
+                : ErrorCode.of(r.topics().getFirst().partitions().getFirst().errorCode());
     }
 
     private static RaftEvent failed(Effect.Send send) {
@@ -73,7 +88,8 @@ final class InboundResponses {
                     Effect.Request.EndEpoch _,
                     Effect.Request.Fetch _,
                     Effect.Request.FetchSnapshot _,
-                    Effect.Request.Versions _ ->
+                    Effect.Request.Versions _,
+                    Effect.Request.Probe _ ->
                     failed(send);
         };
     }

@@ -23,6 +23,7 @@ final class LeaderlessWarning {
 
     private final TaskQueue queue;
     private final Supplier<VoterSet> voters;
+    private final boolean isController;
     private final Consumer<String> warn;
     // Display names of the unresponsive nodes, keyed by address because a bootstrap server may turn
     // out to be a voter.
@@ -32,9 +33,14 @@ final class LeaderlessWarning {
 
     /// @param voters supplies the current voter set
     /// @param warn receives the warning
-    LeaderlessWarning(TaskQueue queue, Supplier<VoterSet> voters, Consumer<String> warn) {
+    LeaderlessWarning(
+            TaskQueue queue,
+            Supplier<VoterSet> voters,
+            boolean isController,
+            Consumer<String> warn) {
         this.queue = queue;
         this.voters = voters;
+        this.isController = isController;
         this.warn = warn;
     }
 
@@ -87,6 +93,10 @@ final class LeaderlessWarning {
         if (!unresponsive.isEmpty()) {
             line.append("; no response from ").append(String.join(", ", unresponsive.values()));
         }
+        if (known.isEmpty() && isController) {
+            line.append(". This controller knows no voters: if the quorum is static, set");
+            line.append(" controller.quorum.voters");
+        }
         return line.toString();
     }
 
@@ -95,8 +105,6 @@ final class LeaderlessWarning {
     }
 
     private static String address(List<QuorumEndpoint> endpoints) {
-        return endpoints.isEmpty()
-                ? "an unknown address"
-                : endpoints.getFirst().host() + ":" + endpoints.getFirst().port();
+        return endpoints.isEmpty() ? "an unknown address" : endpoints.getFirst().address();
     }
 }

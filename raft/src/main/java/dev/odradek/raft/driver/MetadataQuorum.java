@@ -11,6 +11,7 @@ import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.core.RaftCore;
 import dev.odradek.raft.core.RaftEvent;
 import dev.odradek.raft.core.VoterHistory;
+import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
@@ -19,6 +20,7 @@ import dev.odradek.raft.store.QuorumStateFile;
 import dev.odradek.raft.store.VoterHistoryReader;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -45,6 +47,7 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     private final QueueLoad load;
     private final TaskQueue queue;
     private final MetadataStore store;
+    private final QuorumPeers peers;
     private final RaftCore core;
     private final BatchAccumulator accumulator = new BatchAccumulator();
     private final QuorumLoop loop;
@@ -72,6 +75,7 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         this.config = config;
         this.clock = clock;
         this.store = store;
+        this.peers = peers;
         var voters = new VoterHistory(config.staticVoters());
         new VoterHistoryReader(store, voters).readAll();
         this.core =
@@ -112,6 +116,15 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
                         QuorumStateFile.NAME,
                         store.directory(),
                         core.epoch() + 1);
+            }
+            if (config.core().mayBecomeVoter() && voters().isEmpty() && store.end().offset() > 0) {
+                log.warn(
+                        "The metadata log in {} belongs to a static quorum, but"
+                                + " controller.quorum.voters is not set, so this controller will not"
+                                + " run for election. If it is a voter, restore that setting and"
+                                + " restart it. controller.quorum.bootstrap.servers can replace the"
+                                + " setting only after kraft.version is raised to 1",
+                        store.directory());
             }
             loop.start();
             queue.schedule(config.cleanIntervalMs(), this::clean);
@@ -252,6 +265,20 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     /// Returns the last voter set in the log, or the static voters. May be called from any thread.
     public VoterSet voters() {
         return loop.voters();
+    }
+
+    /// Queries the highest level of a feature that each other voter supports. May be called from
+    /// any thread.
+    ///
+    /// @param onDone called on any thread, within the request timeout, with the levels by node ID.
+    ///   It omits the voters that do not respond or do not list the feature.
+    public void queryHighestLevels(String feature, Consumer<Map<Integer, Short>> onDone) {
+        List<VoterNode> others =
+                voters().voters().stream()
+                        .filter(voter ->
+                                voter.key().id() != nodeId() && !voter.endpoints().isEmpty())
+                        .toList();
+        VoterVersions.query(peers, others, feature, onDone);
     }
 
     @Override

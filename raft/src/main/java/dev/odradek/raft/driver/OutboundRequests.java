@@ -4,7 +4,9 @@ import dev.odradek.raft.core.Effect;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.core.VoterNode;
+import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AddRaftVoterRequest;
@@ -34,21 +36,31 @@ final class OutboundRequests {
         this.local = local;
     }
 
-    Message message(Effect.Request request) {
+    /// @param missesAdvertised see [NodeRoutes#missesAdvertised]
+    Message message(Effect.Request request, boolean missesAdvertised) {
         return switch (request) {
             case Effect.Request.Vote r -> vote(r);
             case Effect.Request.BeginEpoch r -> beginEpoch(r);
             case Effect.Request.EndEpoch r -> endEpoch(r);
-            case Effect.Request.Fetch r -> fetch(r);
+            case Effect.Request.Fetch r -> fetch(r, missesAdvertised);
             case Effect.Request.FetchSnapshot r -> fetchSnapshot(r);
-            case Effect.Request.Versions _ ->
-                    new ApiVersionsRequest()
-                            .clientSoftwareName(SOFTWARE)
-                            .clientSoftwareVersion("1");
+            case Effect.Request.Versions _ -> versions();
+            case Effect.Request.Probe r -> probe(r);
             case Effect.Request.UpdateVoter r -> updateVoter(r);
             case Effect.Request.AddVoter _ -> addVoter();
             case Effect.Request.RemoveVoter r -> removeVoter(r);
         };
+    }
+
+    static ApiVersionsRequest versions() {
+        return new ApiVersionsRequest().clientSoftwareName(SOFTWARE).clientSoftwareVersion("1");
+    }
+
+    /// Builds a vote request for the epoch that this node already leads, so the result does not
+    /// matter. Kafka checks the cluster ID, the node ID and the directory ID in it since 3.9, which
+    /// has no pre-vote.
+    private VoteRequest probe(Effect.Request.Probe r) {
+        return vote(new Effect.Request.Vote(r.recipient(), r.epoch(), OffsetAndEpoch.ZERO, false));
     }
 
     private VoteRequest vote(Effect.Request.Vote r) {
@@ -130,7 +142,7 @@ final class OutboundRequests {
                                         .partitions(List.of(partition))));
     }
 
-    private FetchRequest fetch(Effect.Request.Fetch r) {
+    private FetchRequest fetch(Effect.Request.Fetch r, boolean missesAdvertised) {
         var partition =
                 new FetchRequest.FetchPartition()
                         .currentLeaderEpoch(r.epoch())
@@ -139,6 +151,10 @@ final class OutboundRequests {
                         .replicaDirectoryId(local.key().directoryId())
                         .highWatermark(r.highWatermark());
         return new FetchRequest()
+                .unknownTaggedFields(
+                        missesAdvertised
+                                ? List.of(PrivateTag.MISSES_ADVERTISED.field(new byte[0]))
+                                : List.of())
                 .clusterId(clusterId)
                 .replicaState(new FetchRequest.ReplicaState().replicaId(local.key().id()))
                 .maxWaitMs(FETCH_WAIT_MS_MAX)

@@ -2,17 +2,20 @@ package dev.odradek.raft.driver;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.raft.core.Effect;
+import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.core.RaftCore;
 import dev.odradek.raft.core.RaftEvent;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.raft.store.MetadataStore;
 import dev.odradek.raft.store.QuorumRecord;
+import dev.odradek.wire.codec.Message;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -46,10 +49,14 @@ final class QuorumLoop {
     private final LogEffects logEffects;
     private final PendingResponses pendingResponses = new PendingResponses();
     private final OutboundRequests outbound;
+    private final NodeRoutes routes;
+    private final RateLimitedLog warnings = RateLimitedLog.forFailures(log);
     private final LeaderlessWarning leaderless;
     private final QuorumMeters meters;
     private final NodeContacts contacts;
     private final ArrayDeque<RaftEvent> pending = new ArrayDeque<>();
+    // The leader's endpoints as the core knows them. `leader` has those that this node uses.
+    private List<QuorumEndpoint> namedEndpoints = List.of();
     private long epochStartOffset = -1;
     private @Nullable ScheduledTask tick;
     private long tickAtMs = Long.MAX_VALUE;
@@ -95,10 +102,13 @@ final class QuorumLoop {
         this.feeds = new ListenerFeeds(store);
         this.logEffects = new LogEffects(store, clock, accumulator, feeds, pending::add);
         this.outbound = new OutboundRequests(config.clusterId(), config.core().local());
+        this.routes = new NodeRoutes(config, core.voters(), peers, warnings::warn);
         this.leader = new KnownLeader(LeaderAndEpoch.unknown(core.epoch()), List.of());
         this.meters = new QuorumMeters(clock);
         this.contacts = new NodeContacts(clock);
-        this.leaderless = new LeaderlessWarning(queue, core.voters()::last, log::warn);
+        this.leaderless =
+                new LeaderlessWarning(
+                        queue, core.voters()::last, config.core().mayBecomeVoter(), log::warn);
         this.leaderLostMs = clock.monotonicMs();
         this.voters = core.voters().last();
         this.kraftVersion = core.voters().lastKraftVersion();
@@ -261,6 +271,7 @@ final class QuorumLoop {
             perform(core.step(next, nowMs()));
         }
         leaderLostMs = core.hasLiveLeader() ? Long.MAX_VALUE : Math.min(leaderLostMs, nowMs());
+        publishLeader(leader.id());
         isCaughtUp = core.isCaughtUp();
         voters = core.voters().last();
         kraftVersion = core.voters().lastKraftVersion();
@@ -317,6 +328,7 @@ final class QuorumLoop {
                 case Effect.ChangeLeader e -> changeLeader(e);
                 case Effect.SendResponse e -> pendingResponses.respond(e);
                 case Effect.Send e -> send(e);
+                case Effect.Warn e -> warnings.warn(e.message());
                 case Effect.BeginDownload e -> logEffects.beginDownload(e.id());
                 case Effect.StoreDownload e ->
                         logEffects.storeDownload(e.id(), e.position(), e.bytes());
@@ -354,12 +366,14 @@ final class QuorumLoop {
 
     private void changeLeader(Effect.ChangeLeader e) {
         var id = new LeaderAndEpoch(e.leaderId(), e.epoch());
-        if (id.equals(leader.id())
-                && !leader.endpoints().isEmpty()
-                && !e.endpoints().isEmpty()
-                && !e.endpoints().equals(leader.endpoints())) {
-            // Only the address has changed.
-            leader = new KnownLeader(id, e.endpoints());
+        boolean isOnlyAddress =
+                id.equals(leader.id())
+                        && !namedEndpoints.isEmpty()
+                        && !e.endpoints().isEmpty()
+                        && !e.endpoints().equals(namedEndpoints);
+        namedEndpoints = e.endpoints();
+        if (isOnlyAddress) {
+            publishLeader(id);
             return;
         }
         boolean leads = e.epochStartOffset() >= 0;
@@ -368,7 +382,7 @@ final class QuorumLoop {
             feeds.clearCache();
         }
         epochStartOffset = e.epochStartOffset();
-        leader = new KnownLeader(id, e.endpoints());
+        publishLeader(id);
         meters.leaderChanged(leader.id().isKnown());
         if (leader.id().isKnown()) {
             leaderless.end();
@@ -379,22 +393,36 @@ final class QuorumLoop {
         }
     }
 
+    private void publishLeader(LeaderAndEpoch id) {
+        List<QuorumEndpoint> endpoints = routes.endpoints(id.leaderId(), namedEndpoints);
+        if (!id.equals(leader.id()) || !endpoints.equals(leader.endpoints())) {
+            leader = new KnownLeader(id, endpoints);
+        }
+    }
+
     private void send(Effect.Send e) {
-        peers.send(
-                e.to(),
-                e.endpoints(),
-                outbound.message(e.request()),
-                // If the queue is full or closed, the outcome is dropped and the request times out.
-                outcome ->
-                        queue.offer(() ->
-                                run(() -> {
-                                    leaderless.recordOutcome(e.to(), e.endpoints(), outcome);
-                                    RaftEvent event = InboundResponses.event(e, outcome);
-                                    if (!(event instanceof RaftEvent.RequestFailed)) {
-                                        contacts.onMessage(e.to());
-                                    }
-                                    step(event);
-                                })));
+        for (NodeRoutes.Attempt attempt : routes.attempts(e, nowMs())) {
+            Message request = outbound.message(e.request(), routes.missesAdvertised(e.to()));
+            peers.send(
+                    e.to(),
+                    attempt.endpoints,
+                    request,
+                    // If the queue is full or closed, the outcome is dropped and the request times
+                    // out.
+                    outcome -> queue.offer(() -> run(() -> onOutcome(e, attempt, outcome))));
+        }
+    }
+
+    private void onOutcome(Effect.Send e, NodeRoutes.Attempt attempt, QuorumPeers.Outcome outcome)
+            throws IOException {
+        RaftEvent event = InboundResponses.event(e, outcome);
+        if (!attempt.isCopy && !(event instanceof RaftEvent.ProbeResponded)) {
+            leaderless.recordOutcome(e.to(), attempt.endpoints, outcome);
+            if (!(event instanceof RaftEvent.RequestFailed)) {
+                contacts.onMessage(e.to());
+            }
+        }
+        step(attempt.complete(event));
     }
 
     private void scheduleTick() {

@@ -21,6 +21,13 @@ public interface QuorumPeers {
     ///   AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter, ApiVersions
     void send(int to, List<QuorumEndpoint> endpoints, Message request, Consumer<Outcome> onDone);
 
+    /// Returns the endpoint to which [#send] connects.
+    ///
+    /// @param endpoints at least one
+    default QuorumEndpoint choose(List<QuorumEndpoint> endpoints) {
+        return endpoints.getFirst();
+    }
+
     /// The outcome of a request.
     sealed interface Outcome {
         record Responded(Message response) implements Outcome {}

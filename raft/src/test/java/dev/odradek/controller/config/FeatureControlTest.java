@@ -13,6 +13,8 @@ import dev.odradek.wire.message.ControllerRegistrationRequest;
 import dev.odradek.wire.message.UnregisterControllerRequest;
 import dev.odradek.wire.message.UpdateFeaturesRequest;
 import dev.odradek.wire.message.UpdateFeaturesResponse;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +112,36 @@ class FeatureControlTest {
         assertThat(cluster.log.kraftVersion).isEqualTo((short) 1);
         assertThat(cluster.image().features().metadataVersion())
                 .contains(MetadataVersion.LATEST_PRODUCTION);
+    }
+
+    @Test
+    void dryRunReportsWhetherTheQuorumCanBeUpgraded() {
+        var dryRun =
+                new UpdateFeaturesRequest()
+                        .validateOnly(true)
+                        .featureUpdates(List.of(upgrade(Feature.KRAFT_VERSION.featureName(), 1)));
+        cluster.log.kraftVersion = 0;
+
+        assertThat(cluster.call(Apis.UPDATE_FEATURES, dryRun).errorCode()).isZero();
+        assertThat(cluster.log.kraftVersion).isZero();
+
+        cluster.log.kraftUpgrade = new ApiError(ErrorCode.INVALID_UPDATE_VERSION, "unreachable");
+        assertThat(cluster.call(Apis.UPDATE_FEATURES, dryRun).errorMessage())
+                .endsWith("unreachable");
+    }
+
+    @Test
+    void queriesVotersThatCannotRegisterYet() {
+        var old = TestCluster.at(MetadataVersion.V3_6_IV2);
+        short newest = MetadataVersion.LATEST_PRODUCTION.level();
+        var raised = upgrade(MetadataVersion.FEATURE_NAME, newest);
+
+        old.log.voterLevels = Map.of(10, newest, 11, MetadataVersion.V3_6_IV2.level());
+        assertThat(update(old, raised).errorMessage()).contains("Controller 11 only supports");
+        assertThat(old.image().features().metadataVersion()).contains(MetadataVersion.V3_6_IV2);
+
+        old.log.voterLevels = Map.of(10, newest, 11, newest);
+        assertThat(update(old, raised).errorCode()).isZero();
     }
 
     @Test

@@ -190,7 +190,7 @@ final class CoreCluster {
                     }
                     case Effect.SendResponse e -> respond(e);
                     case Effect.Send e -> send(e);
-                    case Effect.AppendVoters _, Effect.AppendKraftVersion _ ->
+                    case Effect.AppendVoters _, Effect.AppendKraftVersion _, Effect.Warn _ ->
                             throw new AssertionError("Unexpected voter change: " + effect);
                     case Effect.MarkComplete _,
                             Effect.BeginDownload _,
@@ -271,7 +271,8 @@ final class CoreCluster {
                                 r.lastEpoch(),
                                 r.highWatermark(),
                                 500,
-                                r.bytesMax());
+                                r.bytesMax(),
+                                false);
                 case Effect.Request.FetchSnapshot r ->
                         new RaftEvent.SnapshotRequested(
                                 replyTo,
@@ -282,6 +283,7 @@ final class CoreCluster {
                                 r.bytesMax(),
                                 null);
                 case Effect.Request.Versions _,
+                        Effect.Request.Probe _,
                         Effect.Request.UpdateVoter _,
                         Effect.Request.AddVoter _,
                         Effect.Request.RemoveVoter _ ->
@@ -329,6 +331,7 @@ final class CoreCluster {
                 case Effect.Request.Fetch _ -> fetchResponse(send, response, error, hint);
                 case Effect.Request.FetchSnapshot _,
                         Effect.Request.Versions _,
+                        Effect.Request.Probe _,
                         Effect.Request.UpdateVoter _,
                         Effect.Request.AddVoter _,
                         Effect.Request.RemoveVoter _ ->

@@ -88,7 +88,8 @@ class Kip595Test {
     }
 
     private static Effect.Response fetchInEpoch(ScriptedCore script, int epoch) {
-        script.step(new RaftEvent.FetchRequested(1, Replicas.key(2), epoch, 0, 0, -1, 0, 1_000));
+        script.step(
+                new RaftEvent.FetchRequested(1, Replicas.key(2), epoch, 0, 0, -1, 0, 1_000, false));
         return script.lastResponse();
     }
 
@@ -149,7 +150,7 @@ class Kip595Test {
 
     private static RaftEvent waitingFetch(long replyTo, int from, long offset, long highWatermark) {
         return new RaftEvent.FetchRequested(
-                replyTo, Replicas.key(from), 5, offset, 5, highWatermark, 500, 1_000);
+                replyTo, Replicas.key(from), 5, offset, 5, highWatermark, 500, 1_000, false);
     }
 
     /// KIP-595, "BeginQuorumEpoch": the leader keeps sending the request to voters that do not

@@ -50,7 +50,7 @@ class Kip853Test {
     void fetchFromReformattedVoterDoesNotAdvanceHighWatermark() {
         var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
 
-        script.step(new RaftEvent.FetchRequested(1, REFORMATTED, 5, 1, 5, -1, 0, 1_000));
+        script.step(new RaftEvent.FetchRequested(1, REFORMATTED, 5, 1, 5, -1, 0, 1_000, false));
 
         assertThat(script.core.highWatermark()).isEqualTo(-1);
         assertThat(script.core.observerStates(script.nowMs)).containsKey(REFORMATTED);

@@ -1,6 +1,8 @@
 package dev.odradek.raft.core;
 
 import dev.odradek.raft.record.OffsetAndEpoch;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The faulty methods that planted bugs call instead of the correct ones.
@@ -38,6 +40,11 @@ public final class PlantedCore {
     public static void commitThenTruncate(QuorumState state, long endOffset) {
         state.moveHighWatermark(Math.min(responseHighWatermark, state.log.end().offset()));
         state.truncate(endOffset);
+    }
+
+    public static List<Integer> noneMissing(
+            LeaderState followers, VoterSet voters, Predicate<ReplicaState> test) {
+        return List.of();
     }
 
     public static long offsetBefore(OffsetAndEpoch end) {

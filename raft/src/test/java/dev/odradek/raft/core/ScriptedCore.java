@@ -129,7 +129,7 @@ final class ScriptedCore {
     void fetchFrom(int id, long offset, int lastEpoch) {
         step(
                 new RaftEvent.FetchRequested(
-                        1, Replicas.key(id), core.epoch(), offset, lastEpoch, -1, 0, 1_000));
+                        1, Replicas.key(id), core.epoch(), offset, lastEpoch, -1, 0, 1_000, false));
     }
 
     /// Delivers the leader's response to the given fetch.

@@ -16,7 +16,7 @@ class LeaderlessWarningTest {
     private final List<String> lines = new ArrayList<>();
     private VoterSet voters = new VoterSet(List.of());
     private final LeaderlessWarning warning =
-            new LeaderlessWarning(tasks.queue("raft", 10), () -> voters, lines::add);
+            new LeaderlessWarning(tasks.queue("raft", 10), () -> voters, false, lines::add);
 
     private void recordOutcome(int id, boolean responded) {
         warning.recordOutcome(
@@ -59,6 +59,14 @@ class LeaderlessWarningTest {
                 .containsExactly(
                         "No leader of the metadata quorum for 4 s: waiting for a controller to"
                                 + " respond; no response from 127.0.0.1:9002");
+    }
+
+    @Test
+    void controllerWithoutVotersNamesTheSetting() {
+        new LeaderlessWarning(tasks.queue("other", 10), () -> voters, true, lines::add).begin();
+        tasks.runForMs(LeaderlessWarning.DELAY_MS);
+
+        assertThat(lines).singleElement().asString().endsWith("set controller.quorum.voters");
     }
 
     @Test

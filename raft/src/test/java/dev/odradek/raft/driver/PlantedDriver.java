@@ -1,6 +1,7 @@
 package dev.odradek.raft.driver;
 
 import dev.odradek.raft.core.Effect;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.RecordBytes;
 import java.io.IOException;
 
@@ -14,6 +15,10 @@ public final class PlantedDriver {
 
     public static void leaderAtOnce(ListenerFeed feed, LeaderAndEpoch leader, long epochStart) {
         feed.leader(leader, -1);
+    }
+
+    public static ErrorCode anyAddress(QuorumPeers.Outcome outcome) {
+        return ErrorCode.NONE;
     }
 
     public static int anyEpoch(Effect.Request.Fetch fetch) {

@@ -73,15 +73,20 @@ final class QuorumCluster {
     /// Starts a cluster of static voters 1 to `size`, as configured by `controller.quorum.voters`.
     static QuorumCluster ofStaticVoters(int size, long seed) {
         var cluster = new QuorumCluster(seed);
+        for (int id = 1; id <= size; id++) {
+            cluster.add(id, true).staticVoters = staticVoters(size);
+        }
+        cluster.nodes.values().forEach(Node::start);
+        return cluster;
+    }
+
+    /// Returns `controller.quorum.voters` for the voters 1 to `size`.
+    static VoterSet staticVoters(int size) {
         var voters = new ArrayList<VoterNode>();
         for (int id = 1; id <= size; id++) {
             voters.add(VoterNode.ofStatic(id, endpoint(id)));
         }
-        for (int id = 1; id <= size; id++) {
-            cluster.add(id, true).staticVoters = new VoterSet(voters);
-        }
-        cluster.nodes.values().forEach(Node::start);
-        return cluster;
+        return new VoterSet(voters);
     }
 
     /// Adds a node without formatting or starting it.

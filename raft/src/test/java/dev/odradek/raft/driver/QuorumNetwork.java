@@ -32,13 +32,22 @@ import java.util.function.Consumer;
 /// way. A node that is down refuses connections, a node that stops resets them, and an isolated
 /// node's messages are dropped.
 final class QuorumNetwork {
+    /// Leads to the sender itself, if it is a controller.
+    static final String OWN_HOST = "localhost";
+
+    /// Drops all packets.
+    static final String SILENT_HOST = "silent";
+
     private static final long DELAY_MS = 1;
+    private static final long TIMEOUT_MS = 2_000;
 
     private final QuorumCluster cluster;
     private final TaskQueue wire;
     private final Set<Integer> isolated = new HashSet<>();
     private final List<Exchange> open = new ArrayList<>();
     int requestsSent;
+    // The requests that have reached another node than the intended one.
+    int misdirected;
     // The node that sends corrupt records in its fetch responses, or 0 for none.
     int corruptNode;
     // Changes a copy of the records that `corruptNode` sends.
@@ -72,19 +81,31 @@ final class QuorumNetwork {
     }
 
     QuorumPeers of(QuorumCluster.Node from) {
-        return (_, endpoints, request, onDone) -> send(from, endpoints, request, onDone);
+        return (to, endpoints, request, onDone) -> send(from, to, endpoints, request, onDone);
     }
 
     private void send(
             QuorumCluster.Node from,
+            int toId,
             List<QuorumEndpoint> endpoints,
             Message request,
             Consumer<QuorumPeers.Outcome> onDone) {
         requestsSent++;
-        QuorumCluster.Node to = cluster.listeningAt(endpoints.getFirst());
+        QuorumEndpoint address = endpoints.getFirst();
+        if (address.host().equals(SILENT_HOST)) {
+            wire.schedule(TIMEOUT_MS, () -> onDone.accept(new QuorumPeers.Outcome.Failed(false)));
+            return;
+        }
+        QuorumCluster.Node to =
+                address.host().equals(OWN_HOST) && from.mayBecomeVoter
+                        ? from
+                        : cluster.listeningAt(address);
         if (to == null) {
             wire.schedule(DELAY_MS, () -> onDone.accept(new QuorumPeers.Outcome.Failed(true)));
             return;
+        }
+        if (toId >= 0 && toId != to.id) {
+            misdirected++;
         }
         var exchange = new Exchange(to, from, onDone);
         open.add(exchange);

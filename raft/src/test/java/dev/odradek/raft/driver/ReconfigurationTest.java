@@ -8,10 +8,9 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AddRaftVoterRequest;
 import dev.odradek.wire.message.AddRaftVoterResponse;
-import dev.odradek.wire.message.RemoveRaftVoterRequest;
-import dev.odradek.wire.message.RemoveRaftVoterResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -199,6 +198,18 @@ class ReconfigurationTest {
         cluster.commitOne(1_000);
     }
 
+    @Test
+    void queriesTheLevelsOfTheOtherVotersThatRespond() {
+        var cluster = QuorumCluster.ofStaticVoters(3, SEED);
+        cluster.node(3).kill();
+        var results = new ArrayList<Map<Integer, Short>>();
+
+        cluster.node(1).quorum().queryHighestLevels("kraft.version", results::add);
+        cluster.tasks.runForMs(10);
+
+        assertThat(results).containsExactly(Map.of(2, (short) 1));
+    }
+
     /// A single voter is always a majority, so the check quorum timer must start when a second
     /// voter is added.
     @Test
@@ -246,16 +257,7 @@ class ReconfigurationTest {
     }
 
     private static AddRaftVoterRequest addRequest(QuorumCluster.Node node) {
-        return new AddRaftVoterRequest()
-                .clusterId(TestQuorum.CLUSTER_ID)
-                .voterId(node.id)
-                .voterDirectoryId(node.directoryId)
-                .listeners(
-                        List.of(
-                                new AddRaftVoterRequest.Listener()
-                                        .name(node.endpoint.listener())
-                                        .host(node.endpoint.host())
-                                        .port(node.endpoint.port())));
+        return VoterCommands.addRequest(node.key(), node.endpoint);
     }
 
     private static ErrorCode add(QuorumCluster cluster, QuorumCluster.Node node) {
@@ -263,13 +265,7 @@ class ReconfigurationTest {
     }
 
     private static ErrorCode add(QuorumCluster cluster, AddRaftVoterRequest request) {
-        var responses = new ArrayList<AddRaftVoterResponse>();
-        cluster.awaitLeader(1_000)
-                .quorum()
-                .requests()
-                .addRaftVoter(request, ORIGIN, responses::add);
-        assertThat(cluster.tasks.runUntil(() -> !responses.isEmpty(), 5_000)).isTrue();
-        return ErrorCode.of(responses.getFirst().errorCode());
+        return VoterCommands.add(cluster.awaitLeader(1_000), request).error();
     }
 
     private static ErrorCode remove(QuorumCluster cluster, ReplicaKey voter) {
@@ -277,27 +273,10 @@ class ReconfigurationTest {
     }
 
     private static ErrorCode remove(QuorumCluster.Node leader, ReplicaKey voter) {
-        var responses = new ArrayList<RemoveRaftVoterResponse>();
-        leader.quorum()
-                .requests()
-                .removeRaftVoter(
-                        new RemoveRaftVoterRequest()
-                                .clusterId(TestQuorum.CLUSTER_ID)
-                                .voterId(voter.id())
-                                .voterDirectoryId(voter.directoryId()),
-                        ORIGIN,
-                        responses::add);
-        assertThat(leader.cluster().tasks.runUntil(() -> !responses.isEmpty(), 5_000)).isTrue();
-        return ErrorCode.of(responses.getFirst().errorCode());
+        return VoterCommands.remove(leader, voter).error();
     }
 
     private static ErrorCode upgrade(QuorumCluster cluster, int version, boolean validateOnly) {
-        var responses = new ArrayList<KraftUpgradeResult>();
-        MetadataQuorum leader = cluster.awaitLeader(1_000).quorum();
-        leader.requests()
-                .upgradeKraftVersion(
-                        leader.leader().epoch(), (short) version, validateOnly, responses::add);
-        assertThat(cluster.tasks.runUntil(() -> !responses.isEmpty(), 5_000)).isTrue();
-        return responses.getFirst().error();
+        return VoterCommands.upgrade(cluster.awaitLeader(1_000), version, validateOnly).error();
     }
 }

@@ -9,6 +9,7 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
+import dev.odradek.raft.driver.AddressWorld;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
@@ -263,7 +264,7 @@ final class PlantedQuorumBugs {
                     bug(26, "INTACT_SNAPSHOT_SET_ASIDE")
                             .describedAs("startup takes every snapshot for damaged")
                             .plantedBy(dropCall("raft.store.SnapshotRecovery", "begin", "isIntact"))
-                            .foundBy(FileDamage.NO_FALSE_DAMAGE, 14, LONG));
+                            .foundBy(FileDamage.NO_FALSE_DAMAGE, 886, LONG));
 
     /// For the seeds with [LateReads].
     static final List<PlantedBug> IN_LATE_READS =
@@ -282,7 +283,42 @@ final class PlantedQuorumBugs {
                                             "perform",
                                             "appendFetched",
                                             "raft.driver.PlantedDriver#appendAnyEpoch"))
-                            .foundBy(Ledger.COMMITTED_PREFIX, 397, LONG));
+                            .foundBy(Ledger.COMMITTED_PREFIX, 637, LONG));
+
+    /// For [AddressWorld].
+    static final List<PlantedBug> WITH_WRONG_ADDRESSES =
+            List.of(
+                    bug(146, "ADDRESS_STORED_UNVERIFIED")
+                            .describedAs("KAFKA-20661: the leader stores any address of a voter")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.driver.InboundResponses",
+                                            "event",
+                                            "probeResult",
+                                            "raft.driver.PlantedDriver#anyAddress"))
+                            .foundBy(AddressWorld.ADDRESSES_VERIFIED, 1, BUILD),
+                    bug(146, "OWN_ADDRESS_STORED_UNVERIFIED")
+                            .describedAs("a leader stores an address that works only on its host")
+                            .plantedBy(
+                                    dropCall(
+                                            "raft.core.LeaderState",
+                                            "onFetchArrived",
+                                            "missesAdvertised"))
+                            .foundBy(AddressWorld.ADDRESSES_VERIFIED, 1, BUILD),
+                    bug(146, "STORED_ADDRESSES_ARE_FINAL")
+                            .describedAs("KAFKA-20661: voters try only the stored addresses")
+                            .plantedBy(
+                                    dropLoad("raft.driver.NodeRoutes", "alternatives", "isFailing"))
+                            .foundBy(AddressWorld.REPAIRED_BY_SETTINGS, 33, BUILD),
+                    bug(146, "RUNNING_VOTER_REMOVED")
+                            .describedAs("the removal of a voter leaves no running majority")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.core.VoterChanges",
+                                            "majorityObstacle",
+                                            "missingForMajority",
+                                            "raft.core.PlantedCore#noneMissing"))
+                            .foundBy(AddressWorld.MAJORITY_REMAINS, 31, BUILD));
 
     private PlantedQuorumBugs() {}
 }

@@ -1,5 +1,6 @@
 package dev.odradek.raft.simulation;
 
+import dev.odradek.raft.driver.AddressWorld;
 import dev.odradek.sim.planted.PlantedBugSuite;
 import dev.odradek.sim.planted.Simulation;
 import java.util.List;
@@ -22,6 +23,10 @@ class PlantedQuorumBugsTest extends PlantedBugSuite {
                         seed -> new QuorumWorld(seed).run(),
                         QuorumWorld::mayHaveDamage,
                         SEEDS_MAX,
-                        PlantedQuorumBugs.AFTER_DAMAGE));
+                        PlantedQuorumBugs.AFTER_DAMAGE),
+                new Simulation(
+                        seed -> new AddressWorld(seed).run(),
+                        SEEDS_MAX,
+                        PlantedQuorumBugs.WITH_WRONG_ADDRESSES));
     }
 }

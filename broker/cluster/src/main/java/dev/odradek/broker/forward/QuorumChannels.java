@@ -45,11 +45,16 @@ public final class QuorumChannels implements QuorumPeers {
         if (key == null) {
             throw new IllegalArgumentException("Not a request: " + request);
         }
-        QuorumEndpoint endpoint = choose(endpoints, listener);
+        QuorumEndpoint endpoint = choose(endpoints);
         PeerChannel channel =
                 channels.channel(
                         ChannelNames.RAFT, new PeerAddress(endpoint.host(), endpoint.port()));
         send(channel, Apis.of(key), request, onDone);
+    }
+
+    @Override
+    public QuorumEndpoint choose(List<QuorumEndpoint> endpoints) {
+        return choose(endpoints, listener);
     }
 
     /// Returns the endpoint with this listener name, or the first endpoint if none matches.
