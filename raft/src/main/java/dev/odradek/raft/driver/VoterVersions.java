@@ -40,7 +40,7 @@ final class VoterVersions {
                     voter.endpoints(),
                     OutboundRequests.versions(),
                     outcome -> {
-                        if (query.record(id, outcome)) {
+                        if (query.onOutcome(id, outcome)) {
                             onDone.accept(query.levels());
                         }
                     });
@@ -48,7 +48,7 @@ final class VoterVersions {
     }
 
     /// @return whether this was the last outcome
-    private synchronized boolean record(int voterId, QuorumPeers.Outcome outcome) {
+    private synchronized boolean onOutcome(int voterId, QuorumPeers.Outcome outcome) {
         if (outcome instanceof QuorumPeers.Outcome.Responded(ApiVersionsResponse response)) {
             for (ApiVersionsResponse.SupportedFeatureKey supported : response.supportedFeatures()) {
                 if (supported.name().equals(feature)) {
