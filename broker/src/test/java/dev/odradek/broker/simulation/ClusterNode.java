@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.Tasks;
 import dev.odradek.broker.AnySchema;
 import dev.odradek.broker.EmbeddedNode;
 import dev.odradek.broker.config.BrokerConfig;
@@ -13,6 +14,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.registry.RegistryPart;
 import dev.odradek.broker.registry.rest.RestApi;
+import dev.odradek.broker.tier.bucket.ObjectStore;
 import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.log.checkpoint.MetaProperties;
@@ -43,6 +45,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +73,8 @@ final class ClusterNode {
     private ReleaseProfile release = ReleaseProfile.REFERENCE;
     private ReleaseProfile installed = ReleaseProfile.REFERENCE;
     private @Nullable ReleaseChecks releaseChecks;
-    private @Nullable SimObjectStore store;
+    private @Nullable Function<SimProcess, ObjectStore> store;
+    private UnaryOperator<Tasks> taskWrapper = UnaryOperator.identity();
     private Function<ListenerRole, FrameFilter> observers = _ -> FrameFilter.NONE;
     private RequestMemory memory;
     private long startedMs;
@@ -189,8 +193,17 @@ final class ClusterNode {
 
     /// From its next start, the node uses `objects` as the bucket of tiered storage.
     void connectTo(SimObjectStore objects) {
-        store = objects;
+        connectTo(process -> objects.connect(id, process));
+    }
+
+    void connectTo(Function<SimProcess, ObjectStore> clients) {
+        store = clients;
         machine.allowBlocking();
+    }
+
+    /// From its next start, the node creates its queues and pools through a wrapper.
+    void wrapTasks(UnaryOperator<Tasks> wrapper) {
+        taskWrapper = wrapper;
     }
 
     /// Shows the frames of each later connection to a filter from `filters`.
@@ -256,7 +269,7 @@ final class ClusterNode {
                     EmbeddedNode.open(
                             config,
                             machine.clock(),
-                            process,
+                            taskWrapper.apply(process),
                             machine.disk().mount(),
                             SimNodeNetwork.on(machine, memory, this::newFilter),
                             random.split(),
@@ -264,8 +277,7 @@ final class ClusterNode {
                             (store == null
                                             ? new Plugins()
                                             : new Plugins(
-                                                    new SimTierBackends(
-                                                            store.connect(id, process))))
+                                                    new SimTierBackends(store.apply(process))))
                                     .withSchemaFormats(AnySchema::format),
                             failure -> onFatalError(process, failure));
             node = opened;

@@ -56,6 +56,10 @@ record ClusterPlan(
     }
 
     BrokerConfig config(int id, Map<String, String> overrides) {
+        return BrokerConfig.of(properties(id, overrides));
+    }
+
+    Map<String, String> properties(int id, Map<String, String> overrides) {
         boolean controller = id <= controllers;
         boolean broker = brokerIds().contains(id);
         var voters = new ArrayList<String>();
@@ -123,6 +127,6 @@ record ClusterPlan(
             values.put("log.flush.interval.messages", "1");
         }
         values.putAll(overrides);
-        return BrokerConfig.of(values);
+        return values;
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// The configuration of a [SimCluster]. Each workload adds what it needs.
 final class ClusterSetup {
@@ -41,6 +42,9 @@ final class ClusterSetup {
 
     /// The kinds of fault from which the run draws.
     final Set<FaultKind> faults = EnumSet.noneOf(FaultKind.class);
+
+    /// Selects the settings of the layout that are left at their defaults instead.
+    Predicate<String> isUnset = _ -> false;
 
     MetadataOrder metadataOrder = MetadataOrder.JOURNALLED;
 
@@ -92,7 +96,9 @@ final class ClusterSetup {
         if (racks > 0) {
             values.put("broker.rack", "rack" + id % racks);
         }
-        return layout.config(id, values);
+        Map<String, String> properties = layout.properties(id, values);
+        properties.keySet().removeIf(name -> isUnset.test(name) && !values.containsKey(name));
+        return BrokerConfig.of(properties);
     }
 
     /// Returns the records with which the nodes are formatted.

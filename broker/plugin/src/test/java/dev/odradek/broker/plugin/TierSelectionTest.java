@@ -65,6 +65,29 @@ class TierSelectionTest {
         assertThat(selection.catalogSettings()).isEqualTo(Map.of("c", "3"));
     }
 
+    @Test
+    void findsCustomCatalogOnItsClassPathAndPassesItsSettings() throws IOException {
+        Files.createFile(Files.createDirectories(dir.resolve("a")).resolve("Catalog.class"));
+        String prefix = "remote.log.metadata.manager.";
+
+        TierSelection selection =
+                select(
+                        Map.of(
+                                prefix + "class.name",
+                                "a.Catalog",
+                                prefix + "class.path",
+                                dir.toString(),
+                                prefix + "impl.prefix",
+                                "catalog.",
+                                "catalog.a",
+                                "1",
+                                "rlmm.config.b",
+                                "2"));
+
+        assertThat(requireNonNull(selection.catalogPlugin()).isInstalled()).isTrue();
+        assertThat(selection.catalogSettings()).isEqualTo(Map.of("a", "1"));
+    }
+
     private static TierSelection select(Map<String, String> settings) {
         return new TierSelection(ScriptedManagers.config(settings), new Plugins());
     }

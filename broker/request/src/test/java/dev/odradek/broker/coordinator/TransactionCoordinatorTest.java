@@ -3,6 +3,7 @@ package dev.odradek.broker.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.coordinator.cluster.ImageTopics;
 import dev.odradek.broker.coordinator.cluster.ProducerIds;
 import dev.odradek.broker.dispatch.ListenerRole;
@@ -32,6 +33,7 @@ import dev.odradek.wire.message.EndTxnRequest;
 import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
 import dev.odradek.wire.message.ListTransactionsRequest;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -193,6 +195,24 @@ class TransactionCoordinatorTest {
                                 ? state.transactionState()
                                 : ErrorCode.of(state.errorCode()).name())
                 .toList();
+    }
+
+    @Test
+    void twoPhaseCommitNeedsItsSetting() {
+        var request = new InitProducerIdRequest().transactionalId("id").enable2Pc(true);
+        assertThat(ErrorCode.of(call(init, 6, request).errorCode()))
+                .isEqualTo(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+
+        var config =
+                BrokerConfig.of(
+                        QuickStart.properties(
+                                Path.of("data"),
+                                List.of("transaction.two.phase.commit.enable=true")));
+        var enabled = TransactionCoordinator.open(config, clock, tasks, cluster);
+        enabled.onElection(new MemoryLog(enabled.partitionFor("id"), 0));
+        tasks.runDue();
+        assertThat(call(new InitProducerIdHandler(producerIds, enabled), 6, request).errorCode())
+                .isZero();
     }
 
     @Test

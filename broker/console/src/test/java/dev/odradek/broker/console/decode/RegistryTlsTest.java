@@ -44,6 +44,42 @@ class RegistryTlsTest {
         }
     }
 
+    @Test
+    void opensEncryptedTruststoreAndPemKeystore(@TempDir Path directory) throws Exception {
+        Path trust = authority.writeTrust(directory.resolve("trust"), "PKCS12", PASSWORD);
+        var issued = authority.issue("CN=node");
+        Path keys =
+                Files.writeString(
+                        directory.resolve("keys"), issued.certificatePem() + issued.keyPem());
+        try (var registry = new MockRegistry(serverThatRequiresCertificates());
+                var decoders =
+                        new TestDecoders(
+                                "url=https://localhost:" + registry.port(),
+                                "ssl.truststore.location=" + trust,
+                                "ssl.truststore.password=" + PASSWORD,
+                                "ssl.keystore.type=PEM",
+                                "ssl.keystore.location=" + keys)) {
+            registry.register(1, "JSON", "{}");
+
+            assertThat(decoders.decode(TestDecoders.framed(1, "{}")).json()).isEqualTo("{}");
+        }
+    }
+
+    @Test
+    void opensKeyWithItsOwnPassword(@TempDir Path directory) throws Exception {
+        Path keys = authority.issue("CN=node").write(directory.resolve("keys"), "JKS", PASSWORD);
+        try (var registry = new MockRegistry(serverThatRequiresCertificates());
+                var decoders =
+                        new TestDecoders(
+                                "url=https://localhost:" + registry.port(),
+                                "ssl.keystore.location=" + keys,
+                                "ssl.keystore.password=" + PASSWORD,
+                                "ssl.key.password=wrong")) {
+            assertThat(decoders.decode(TestDecoders.framed(1, "{}")).error())
+                    .contains("invalid TLS settings");
+        }
+    }
+
     private HttpsServer serverThatRequiresCertificates() throws Exception {
         return TestHttps.server(
                 authority.issue("CN=registry"), authority, tls -> tls.setNeedClientAuth(true));

@@ -214,6 +214,15 @@ class TlsConnectionsTest {
     }
 
     @Test
+    void negotiatesOnlyEnabledProtocols() throws Exception {
+        start("ssl.enabled.protocols", "TLSv1.2");
+        try (SSLSocket socket = connect(client(null))) {
+            roundTrip(socket, 500);
+            assertThat(socket.getSession().getProtocol()).isEqualTo("TLSv1.2");
+        }
+    }
+
+    @Test
     void usesJdkEngineWhenCipherSuitesAreConfigured() throws Exception {
         start("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
         try (SSLSocket socket = connect(client(null))) {

@@ -258,6 +258,14 @@ class KafkaReportersTest {
     }
 
     @Test
+    void yammerReporterReceivesPollingInterval() {
+        reporters.start(
+                config(OLDER, Older.class.getName(), "kafka.metrics.polling.interval.secs", "3"));
+
+        assertThat(EVENTS).containsExactly("Older polls every 3 s");
+    }
+
+    @Test
     void failingReporterDoesNotAffectOthers() {
         addTopics();
         reporters.start(reporters(FailingReporter.class, RecordingReporter.class));

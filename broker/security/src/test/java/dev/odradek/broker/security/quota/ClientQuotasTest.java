@@ -341,6 +341,22 @@ class ClientQuotasTest {
         assertThat(work("app", 50, new MetadataResponse())).isZero();
     }
 
+    /// With eleven windows, the same time is within the quota.
+    @Test
+    void requestQuotaIsMeasuredOverConfiguredWindows() {
+        var config =
+                BrokerConfig.of(
+                        QuickStart.properties(Path.of("data"), List.of("quota.window.num=2")));
+        var strict = new ClientQuotas(clock, config, Authorization.NONE, null, 10_000);
+        new TestQuotas(strict::onImage).set(ANY, "app", QuotaKind.REQUEST, 10);
+
+        Charge charge = strict.begin(from("app"), new MetadataRequest(), 100);
+        tasks.runForMs(500);
+        charge.handled();
+
+        assertThat(charge.completed(new MetadataResponse())).isEqualTo(1_000);
+    }
+
     @Test
     void interNodeRequestsAreExempt() {
         set.set(ANY, null, QuotaKind.FETCH, 1);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.ClientSoftware;
@@ -18,6 +19,7 @@ import dev.odradek.broker.security.sasl.SaslListener.EnabledMechanism;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
+import dev.odradek.metadata.ClusterImage;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Api;
@@ -161,25 +163,28 @@ class SaslAuthenticatorTest {
 
     private Authenticator begin(
             Map<String, EnabledMechanism> mechanisms, boolean servesOldClients) {
-        return new SaslListener(mechanisms, 1000, DELAY_MS, servesOldClients, clock)
-                .begin(
-                        connection,
-                        new Authenticator.Gate() {
-                            @Override
-                            public void open() {
-                                events.add("open");
-                            }
+        return begin(new SaslListener(mechanisms, 1000, DELAY_MS, servesOldClients, clock));
+    }
 
-                            @Override
-                            public void reportFailure(String detail) {
-                                reported.add(detail);
-                            }
+    private Authenticator begin(Authenticator.Factory listener) {
+        return listener.begin(
+                connection,
+                new Authenticator.Gate() {
+                    @Override
+                    public void open() {
+                        events.add("open");
+                    }
 
-                            @Override
-                            public void reject(String detail) {
-                                events.add("rejected: " + detail);
-                            }
-                        });
+                    @Override
+                    public void reportFailure(String detail) {
+                        reported.add(detail);
+                    }
+
+                    @Override
+                    public void reject(String detail) {
+                        events.add("rejected: " + detail);
+                    }
+                });
     }
 
     /// Records how a request is completed. The outcome fields are unset until then.
@@ -336,6 +341,40 @@ class SaslAuthenticatorTest {
                 .singleElement()
                 .asString()
                 .startsWith("rejected: PLAIN authentication failed");
+    }
+
+    @Test
+    void delaysFailureForConfiguredTime() {
+        var config =
+                SaslNode.config(
+                        Map.of(
+                                "connection.failed.authentication.delay.ms",
+                                "5000",
+                                "sasl.enabled.mechanisms",
+                                "PLAIN",
+                                SaslNode.PREFIX + "plain.sasl.jaas.config",
+                                "org.apache.kafka.common.security.plain.PlainLoginModule required user_alice=secret;"));
+        var sasl =
+                new Sasl(
+                        config,
+                        new RealDisk(),
+                        clock,
+                        tasks,
+                        () -> 1,
+                        new Random(1),
+                        "cluster",
+                        () -> ClusterImage.EMPTY,
+                        new SaslTest.AcceptingCustomSasl(new ArrayList<>()),
+                        _ -> null);
+        authenticator = begin(sasl.listener(SaslNode.LISTENER));
+        handshake(1, "PLAIN");
+
+        RecordingSlot slot = authenticate("\0alice\0wrong");
+
+        tasks.runForMs(4_999);
+        assertThat(slot.response).isNull();
+        tasks.runForMs(1);
+        assertThat(slot.response).isNotNull();
     }
 
     @Test

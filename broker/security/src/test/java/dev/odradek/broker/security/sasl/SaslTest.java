@@ -64,7 +64,7 @@ class SaslTest {
     }
 
     /// A plug-in that accepts every client as the user named in its token.
-    private final class AcceptingCustomSasl implements CustomSasl {
+    record AcceptingCustomSasl(List<String> logins) implements CustomSasl {
         @Override
         public ServerMechanism server(String listener, String mechanism) {
             return () ->
@@ -100,7 +100,7 @@ class SaslTest {
                         new Random(1),
                         "cluster",
                         () -> ClusterImage.EMPTY,
-                        new AcceptingCustomSasl(),
+                        new AcceptingCustomSasl(logins),
                         _ -> builder);
         return requireNonNull(
                 ((SaslListener) sasl.listener("CLIENTS")).enabledMechanisms().get(mechanism));

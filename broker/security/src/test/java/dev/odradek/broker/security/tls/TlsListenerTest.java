@@ -450,4 +450,37 @@ class TlsListenerTest {
 
         assertPresents(listener, next);
     }
+
+    @Test
+    void reloadsChangedHostNamesWhenAllowed() {
+        Map<String, String> ssl = writeStores("PKCS12");
+        ssl.put("ssl.allow.san.changes", "true");
+        TlsListener listener = open(SERVER_ONLY, ssl);
+        Instant now = Instant.now();
+        TestAuthority.Issued next =
+                replace(
+                        authority.issue(
+                                "CN=node1,O=Odradek",
+                                now.minus(1, ChronoUnit.DAYS),
+                                now.plus(1, ChronoUnit.DAYS),
+                                "other"));
+
+        listener.pollFiles();
+        listener.pollFiles();
+
+        assertPresents(listener, next);
+    }
+
+    /// The JDK receives the name, and knows no such implementation.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ssl.provider",
+                "ssl.keymanager.algorithm",
+                "ssl.trustmanager.algorithm",
+                "ssl.secure.random.implementation"
+            })
+    void looksUpNamedImplementation(String setting) {
+        assertRejected(with(writeStores("JKS"), setting, "Missing"), setting + "=Missing");
+    }
 }

@@ -67,6 +67,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -124,13 +125,21 @@ final class CopyFixture {
     /// Whether broker 2 is running.
     boolean isOtherAlive;
 
-    private final LiveConfig live = new LiveConfig(BrokerConfig.of(PROPERTIES));
+    private final LiveConfig live;
     private final Partitions partitions = new Partitions();
     private final List<MetadataPublisher.Subscriber> subscribers;
     private ClusterImage image = ClusterImage.EMPTY;
     private long foreignIds;
 
     CopyFixture() {
+        this(Map.of());
+    }
+
+    /// @param settings added to [#PROPERTIES]
+    CopyFixture(Map<String, String> settings) {
+        var properties = new HashMap<>(PROPERTIES);
+        properties.putAll(settings);
+        live = new LiveConfig(BrokerConfig.of(properties));
         var handles = new HandleCache(disk.mount(), 1_000);
         format();
         var logs =

@@ -16,6 +16,7 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.RemoteSegment;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
@@ -304,6 +305,19 @@ class CopyTest {
         broker.tier(1);
 
         assertThat(broker.segments().getFirst().customMetadata()).isEqualTo(metadata);
+    }
+
+    @Test
+    void copiesWithLargerCustomMetadataIfItsLimitIsRaised() {
+        var raised =
+                new CopyFixture(Map.of("remote.log.metadata.custom.metadata.max.bytes", "129"));
+        raised.start();
+        raised.createTopic(1);
+        raised.store.returnFromCopy(new CustomMetadata(new byte[129]));
+
+        raised.tier(1);
+
+        raised.assertRemote("0-9");
     }
 
     @Test

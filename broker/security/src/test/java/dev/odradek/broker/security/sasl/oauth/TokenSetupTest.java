@@ -42,7 +42,6 @@ import org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever;
 import org.apache.kafka.common.security.oauthbearer.JwtRetriever;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,8 +58,8 @@ class TokenSetupTest {
     private static final String FILES = "org.apache.kafka.sasl.oauthbearer.allowed.files";
     private static final String ERROR_RESPONSE =
             "{\"error\":\"invalid_client\",\"error_description\":\"who is that?\"}";
-    private static KeyPair rsa;
-    private static KeyPair curve;
+    private static final KeyPair rsa = pair("RSA", null);
+    private static final KeyPair curve = pair("EC", "secp256r1");
 
     private final Map<String, String> settings = new HashMap<>();
     private final List<JaasEntry> jaas = new ArrayList<>();
@@ -69,19 +68,18 @@ class TokenSetupTest {
     private TokenProvider provider;
     @TempDir private Path directory;
 
-    @BeforeAll
-    static void generateKeys() throws GeneralSecurityException {
-        rsa = pair("RSA", null);
-        curve = pair("EC", "secp256r1");
-    }
-
-    private static KeyPair pair(String algorithm, @Nullable String curve)
-            throws GeneralSecurityException {
-        var generator = KeyPairGenerator.getInstance(algorithm);
-        if (curve != null) {
-            generator.initialize(new ECGenParameterSpec(curve));
+    private static KeyPair pair(String algorithm, @Nullable String curve) {
+        try {
+            var generator = KeyPairGenerator.getInstance(algorithm);
+            if (curve == null) {
+                generator.initialize(2048);
+            } else {
+                generator.initialize(new ECGenParameterSpec(curve));
+            }
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new AssertionError(e);
         }
-        return generator.generateKeyPair();
     }
 
     @BeforeEach
@@ -422,5 +420,35 @@ class TokenSetupTest {
         System.setProperty(URLS, "file:/token");
         settings.put(RETRIEVER, KAFKA_PACKAGE + "JwtBearerJwtRetriever");
         assertSetupFails("file:/token", "https:");
+    }
+
+    @Test
+    void assertionIsValidForConfiguredTimes() {
+        settings.put(ASSERTION + "claim.exp.seconds", "700");
+        settings.put(ASSERTION + "claim.nbf.seconds", "7");
+
+        long now = SimClock.WALL_START_MS / 1000;
+        assertThat(sentToken(client()).claims())
+                .containsEntry("exp", now + 700)
+                .containsEntry("nbf", now - 7);
+    }
+
+    @Test
+    void decryptsKeyWithPassphrase() throws Exception {
+        settings.put(KEY, writeAllowedFile("locked.pem", encryptedPem(rsa, "secret")));
+        settings.put(ASSERTION + "private.key.passphrase", "secret");
+
+        assertThat(sentToken(client()).header()).containsEntry("alg", "RS256");
+    }
+
+    @Test
+    void sendsClientSecret() {
+        settings.remove(ASSERTION + "claim.iss");
+        settings.put(OAUTH + "client.credentials.client.id", "id");
+        settings.put(OAUTH + "client.credentials.client.secret", "secret");
+
+        assertNoToken(client(), "status 401");
+
+        assertThat(provider.request().authorization()).isEqualTo("Basic aWQ6c2VjcmV0");
     }
 }
