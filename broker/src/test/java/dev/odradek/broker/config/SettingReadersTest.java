@@ -35,25 +35,6 @@ import org.junit.jupiter.api.Test;
 /// Checks the declared support level of each setting against the code that reads the setting
 /// through its constant. A node logs these levels at startup.
 class SettingReadersTest {
-    /// Classes that only validate values. A setting that no other class reads has no effect.
-    private static final Set<String> VALIDATORS =
-            Set.of(
-                    "ChangedDefaults",
-                    "ClusterCheck",
-                    "Kafka3Check",
-                    "TimestampLimits",
-                    "CrossChecks",
-                    "GroupChecks",
-                    "StreamsGroupChecks",
-                    "GroupOverrides",
-                    "ClientMetricsOverrides",
-                    "DynamicUpdateChecks",
-                    "ConfigChanges",
-                    "MetadataOutline",
-                    "SchemaRegistryChecks",
-                    "StartupWarnings",
-                    "TieringChecks");
-
     private static final Set<SupportLevel> EFFECTIVE_LEVELS =
             EnumSet.of(
                     SupportLevel.SUPPORTED,
@@ -114,7 +95,7 @@ class SettingReadersTest {
                 .filter(reader -> !reader.equals(member.getOwner()))
                 .map(SettingReadersTest::outermost)
                 .map(JavaClass::getSimpleName)
-                .filter(reader -> !VALIDATORS.contains(reader))
+                .filter(reader -> !SettingTests.VALIDATORS.contains(reader))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

@@ -9,6 +9,7 @@ import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,14 @@ public final class Planting implements AutoCloseable {
 
     /// @throws InvalidEditException if an edit does not fit the code
     static Planting plant(PlantedBug bug) {
-        Map<Class<?>, byte[]> edited = editedClasses(bug);
+        return plant(bug.edits());
+    }
+
+    /// Applies edits that are not those of a [PlantedBug].
+    ///
+    /// @throws InvalidEditException if an edit does not fit the code
+    public static Planting plant(List<CodeEdit> edits) {
+        Map<Class<?>, byte[]> edited = editedClasses(edits);
         var planting = new Planting();
         edited.keySet().forEach(type -> planting.originals.put(type, classFile(type)));
         redefine(edited);
@@ -41,8 +49,15 @@ public final class Planting implements AutoCloseable {
     ///
     /// @throws InvalidEditException if an edit does not fit the code
     static Map<Class<?>, byte[]> editedClasses(PlantedBug bug) {
+        return editedClasses(bug.edits());
+    }
+
+    /// The class files with the edits in them. Needs no agent.
+    ///
+    /// @throws InvalidEditException if an edit does not fit the code
+    public static Map<Class<?>, byte[]> editedClasses(List<CodeEdit> edits) {
         Map<Class<?>, byte[]> edited = new LinkedHashMap<>();
-        for (CodeEdit edit : bug.edits()) {
+        for (CodeEdit edit : edits) {
             Class<?> type = edit.target();
             edited.put(type, edit.applyTo(edited.computeIfAbsent(type, Planting::classFile)));
         }

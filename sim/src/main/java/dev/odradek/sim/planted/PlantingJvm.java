@@ -14,11 +14,11 @@ import java.util.jar.Manifest;
 
 /// A child JVM with [Planting] as its agent. State that a planted bug corrupts ends with that JVM,
 /// and cannot affect other tests.
-final class PlantingJvm {
+public final class PlantingJvm {
     private static final String PROPERTY_PREFIX = "planted.";
 
     /// The exit status, and all that the JVM printed.
-    record Result(int status, String output) {}
+    public record Result(int status, String output) {}
 
     private PlantingJvm() {}
 
@@ -28,7 +28,14 @@ final class PlantingJvm {
     /// @throws AssertionError if the JVM does not exit within `limit`
     static Result run(Path directory, Duration limit, Class<?> main, List<String> arguments)
             throws IOException, InterruptedException {
-        List<String> command = javaCommand(directory);
+        return run(directory, limit, System.getProperty("java.class.path"), main, arguments);
+    }
+
+    /// Like [#run(Path, Duration, Class, List)], with another class path.
+    public static Result run(
+            Path directory, Duration limit, String classPath, Class<?> main, List<String> arguments)
+            throws IOException, InterruptedException {
+        List<String> command = javaCommand(directory, classPath);
         command.add(main.getName());
         command.addAll(arguments);
         Path output = directory.resolve("output.txt");
@@ -49,7 +56,7 @@ final class PlantingJvm {
         }
     }
 
-    private static List<String> javaCommand(Path directory) throws IOException {
+    private static List<String> javaCommand(Path directory, String classPath) throws IOException {
         Path noLogging = Files.writeString(directory.resolve("logging.properties"), "handlers=");
         List<String> command =
                 new ArrayList<>(
@@ -65,7 +72,7 @@ final class PlantingJvm {
                                 "-Djava.io.tmpdir=" + directory,
                                 "-Djava.util.logging.config.file=" + noLogging,
                                 "-cp",
-                                System.getProperty("java.class.path")));
+                                classPath));
         for (String name : System.getProperties().stringPropertyNames()) {
             if (name.startsWith(PROPERTY_PREFIX)) {
                 command.add("-D" + name + "=" + System.getProperty(name));
