@@ -232,4 +232,12 @@ class TieringSettingsTest extends SettingsFixture {
         await(() -> partition(TOPIC).isr().size() == 2);
         assertThat(log(2, TOPIC).localStartOffset()).isEqualTo(localStartOffset);
     }
+
+    /// The broker adds the wait of a poll of the remote log metadata to this timeout.
+    @Test
+    void copiesWithHighestRequestTimeout() {
+        startTiered("request.timeout.ms=2147483647");
+        addSegments(1, 1);
+        await(() -> copies() == 1);
+    }
 }

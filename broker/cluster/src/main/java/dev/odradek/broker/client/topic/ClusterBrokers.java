@@ -88,7 +88,8 @@ public final class ClusterBrokers implements Brokers {
     }
 
     private BrokerClient client(Lane lane) {
-        int timeoutMs = user.requestTimeoutMs() + (lane == Lane.POLL ? user.pollMs() : 0);
+        long waitMs = lane == Lane.POLL ? user.pollMs() : 0;
+        int timeoutMs = (int) Math.min(user.requestTimeoutMs() + waitMs, Integer.MAX_VALUE);
         var channels = new DedicatedChannels(address -> connector.connect(lane, address));
         return new BrokerClient(node::image, connector.listener(), channels, timeoutMs)
                 .withLocal(new LocalBroker(node, local, connector.clientId(lane), _ -> {}));
