@@ -179,6 +179,12 @@ class QuorumSettingsTest extends SettingsFixture {
     }
 
     @Test
+    void soleVoterStartsWithoutElectionTimeout() {
+        start("controller.quorum.election.timeout.ms=0");
+        write(1, 1);
+    }
+
+    @Test
     void brokerFindsQuorumThroughBootstrapServers() {
         ClusterSetup setup = setup(1, 2, "");
         setup.nodeSettings.put(

@@ -398,7 +398,8 @@ final class QuorumState {
     }
 
     private long randomElectionTimeoutMs() {
-        return config.electionTimeoutMs() + (long) random.nextInt(config.electionTimeoutMs());
+        int timeoutMs = Math.max(1, config.electionTimeoutMs());
+        return timeoutMs + (long) random.nextInt(timeoutMs);
     }
 
     /// Persists the election state, unless this replica is abstaining. If an abstaining replica
