@@ -232,6 +232,21 @@ class DiskSettingsTest extends SettingsFixture {
         return target;
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "log.flush.scheduler.interval.ms=-1",
+                "log.flush.offset.checkpoint.interval.ms=0",
+                "log.flush.start.offset.checkpoint.interval.ms=0",
+                "replica.high.watermark.checkpoint.interval.ms=0"
+            })
+    void restsWithoutPositiveInterval(String settings) {
+        start("log.initial.task.delay.ms=0 " + settings);
+        long before = cluster.tasks.steps();
+        run(10_000);
+        assertThat(cluster.tasks.steps() - before).isLessThan(1_000);
+    }
+
     @Test
     void failsStalledDirectoryAfterTimeout() {
         startReplicated(
