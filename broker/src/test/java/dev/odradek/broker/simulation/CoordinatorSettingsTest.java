@@ -246,4 +246,17 @@ class CoordinatorSettingsTest extends SettingsFixture {
         // The backoff doubles from 1 ms. The first retry after the time limit is the last.
         assertAbout(waitedMs, 2_047 + 2_000);
     }
+
+    /// Kafka 3 accepts such a size for a topic, so an old properties file may have it.
+    @ParameterizedTest
+    @CsvSource({
+        "GROUP, offsets.topic",
+        "TRANSACTION, transaction.state.log",
+        "SHARE, share.coordinator.state.topic"
+    })
+    void raisesSegmentSizeToMinimumOfTopics(CoordinatorType type, String prefix) {
+        start(prefix + ".segment.bytes=100000");
+        coordinator(type);
+        assertError(writeState(type, 0), ErrorCode.NONE);
+    }
 }

@@ -1,9 +1,13 @@
 package dev.odradek.broker.coordinator;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.StoredValue;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.OffsetSettings;
 import dev.odradek.broker.config.table.ShareGroupSettings;
+import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
@@ -28,9 +32,7 @@ public enum CoordinatorType {
                     List.of(
                             topicConfig("cleanup.policy", "compact"),
                             topicConfig("compression.type", "producer"),
-                            topicConfig(
-                                    "segment.bytes",
-                                    config.get(OffsetSettings.OFFSETS_TOPIC_SEGMENT_BYTES)))),
+                            segmentBytes(config.get(OffsetSettings.OFFSETS_TOPIC_SEGMENT_BYTES)))),
     TRANSACTION(
             1,
             InternalTopics.TRANSACTION_STATE,
@@ -44,8 +46,7 @@ public enum CoordinatorType {
                             topicConfig(
                                     "min.insync.replicas",
                                     config.get(TransactionSettings.TRANSACTION_STATE_LOG_MIN_ISR)),
-                            topicConfig(
-                                    "segment.bytes",
+                            segmentBytes(
                                     config.get(
                                             TransactionSettings
                                                     .TRANSACTION_STATE_LOG_SEGMENT_BYTES)))),
@@ -58,8 +59,7 @@ public enum CoordinatorType {
                     List.of(
                             topicConfig("cleanup.policy", "delete"),
                             topicConfig("compression.type", "producer"),
-                            topicConfig(
-                                    "segment.bytes",
+                            segmentBytes(
                                     config.get(
                                             ShareGroupSettings
                                                     .SHARE_COORDINATOR_STATE_TOPIC_SEGMENT_BYTES)),
@@ -122,6 +122,15 @@ public enum CoordinatorType {
                 .numPartitions(partitionCount(config))
                 .replicationFactor(config.get(replicationFactor))
                 .configs(topicConfigs.apply(config));
+    }
+
+    /// Raises a size to the minimum of `segment.bytes`. Kafka 3 accepts smaller sizes, but with one
+    /// of them the topic could never be created.
+    private static CreatableTopicConfig segmentBytes(int configured) {
+        Setting<Integer> setting = TopicSettings.SEGMENT_BYTES;
+        return topicConfig(
+                setting.name(),
+                requireNonNull(StoredValue.of(setting, Integer.toString(configured)).value()));
     }
 
     private static CreatableTopicConfig topicConfig(String name, Object value) {
