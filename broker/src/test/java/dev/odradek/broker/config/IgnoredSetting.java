@@ -29,6 +29,7 @@ public final class IgnoredSetting {
                     call("broker.net.ConnectionQuotas", "onImage", "intValue"),
                     call("broker.config.file.ConfigProviders", "resolve", "getOrDefault"),
                     call("broker.plugin.kafka.KafkaReporters", "startLegacy", "effective"),
+                    call("broker.plugin.kafka.ListenerConfigs", "of", "effective"),
                     call("metadata.TopicMirror", "of", "value"),
                     call("metadata.TopicRestore", "of", "value"),
                     call("broker.config.BrokerConfig", "isSet", "containsKey"),
@@ -83,7 +84,7 @@ public final class IgnoredSetting {
 
     public static Map<String, String> effective(BrokerConfig config) {
         var visible = new HashMap<>(config.effective());
-        visible.keySet().removeIf(IgnoredSetting::hides);
+        visible.keySet().removeIf(name -> hides(withoutPrefixes(name)));
         return visible;
     }
 

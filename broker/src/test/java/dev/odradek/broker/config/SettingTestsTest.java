@@ -27,6 +27,7 @@ class SettingTestsTest {
             List.of(
                     "group:streams.assignor.name",
                     "odradek.registry.validate.payloads",
+                    "odradek.repair.give.up",
                     "remote.log.manager.follower.thread.pool.size",
                     "remote.log.metadata.manager.listener.name",
                     "remote.log.reader.max.pending.tasks",

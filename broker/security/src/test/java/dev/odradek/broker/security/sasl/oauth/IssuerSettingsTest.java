@@ -117,4 +117,29 @@ class IssuerSettingsTest {
         assertThatThrownBy(() -> validator.validate(token, (NOW + 201) * 1000))
                 .hasMessageContaining("no longer valid");
     }
+
+    @Test
+    void acceptsOnlyExpectedIssuerAndAudience() throws Exception {
+        settings.put("sasl.oauthbearer.expected.issuer", "a");
+        settings.put("sasl.oauthbearer.expected.audience", "b");
+        TokenValidator validator = validator();
+
+        assertThat(validator.validate(token("'sub':'s','iss':'a','aud':'b'"), NOW * 1000).subject())
+                .isEqualTo("s");
+        for (String other :
+                List.of(
+                        token("'sub':'s','iss':'x','aud':'b'"),
+                        token("'sub':'s','iss':'a','aud':'x'"))) {
+            assertThatThrownBy(() -> validator.validate(other, NOW * 1000))
+                    .isInstanceOf(InvalidTokenException.class);
+        }
+    }
+
+    @Test
+    void acceptsAnyAudienceIfAllowed() throws Exception {
+        settings.put("sasl.oauthbearer.allow.unverified.audience", "true");
+
+        assertThat(validator().validate(token("'sub':'s','aud':'x'"), NOW * 1000).subject())
+                .isEqualTo("s");
+    }
 }
