@@ -224,10 +224,10 @@ class TlsConnectionsTest {
 
     @Test
     void usesJdkEngineWhenCipherSuitesAreConfigured() throws Exception {
-        start("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
+        start("ssl.cipher.suites", "TLS_AES_128_GCM_SHA256");
         try (SSLSocket socket = connect(client(null))) {
             roundTrip(socket, 500);
-            assertThat(socket.getSession().getCipherSuite()).isEqualTo("TLS_AES_256_GCM_SHA384");
+            assertThat(socket.getSession().getCipherSuite()).isEqualTo("TLS_AES_128_GCM_SHA256");
         }
     }
 
