@@ -214,11 +214,20 @@ class TlsConnectionsTest {
     }
 
     @Test
-    void usesJdkEngineWhenCipherSuitesAreConfigured() throws Exception {
-        start("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
+    void negotiatesOnlyEnabledProtocols() throws Exception {
+        start("ssl.enabled.protocols", "TLSv1.2");
         try (SSLSocket socket = connect(client(null))) {
             roundTrip(socket, 500);
-            assertThat(socket.getSession().getCipherSuite()).isEqualTo("TLS_AES_256_GCM_SHA384");
+            assertThat(socket.getSession().getProtocol()).isEqualTo("TLSv1.2");
+        }
+    }
+
+    @Test
+    void usesJdkEngineWhenCipherSuitesAreConfigured() throws Exception {
+        start("ssl.cipher.suites", "TLS_AES_128_GCM_SHA256");
+        try (SSLSocket socket = connect(client(null))) {
+            roundTrip(socket, 500);
+            assertThat(socket.getSession().getCipherSuite()).isEqualTo("TLS_AES_128_GCM_SHA256");
         }
     }
 
