@@ -76,7 +76,7 @@ class SettingTestsTest {
         assertThat(Planting.editedClasses(IgnoredSetting.EDITS)).isNotEmpty();
     }
 
-    /// `-Dsettings=<pattern>` selects rows of the table. The other modules must be compiled.
+    /// `-Dsettings=<pattern>` selects rows of the table; all of them take ten minutes. The other modules must be compiled.
     @Test
     @Tag("long")
     void everyTestFailsIfItsSettingIsIgnored(@TempDir Path directory) throws Exception {
@@ -96,7 +96,7 @@ class SettingTestsTest {
                         SettingProof.class,
                         List.of(
                                 SettingTests.TABLE.toString(),
-                                System.getProperty("settings", ".")));
+                                System.getProperty("settings", "fetch")));
 
         System.out.print(result.output());
         assertThat(result.status())

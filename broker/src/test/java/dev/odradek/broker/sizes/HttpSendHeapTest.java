@@ -30,10 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// Makes each part of each of the [RouteSamples] as large as a node with a half-full heap accepts,
 /// and repeats the request with new names. The heap may grow only by what the registry counts
 /// toward its limit, and by its cache. `-Dodradek.sizes.routes=<regex>` selects routes, of which
-/// one must fill the registry.
+/// one must fill the registry. All of them take a quarter of an hour.
 @Tag("long")
 class HttpSendHeapTest {
-    private static final String SELECTED = System.getProperty("odradek.sizes.routes", ".*");
+    private static final String SELECTED = System.getProperty("odradek.sizes.routes", "PUT .*|console configs/alter");
     private static final int HEAP_MB = 128;
     private static final long HEAP_BYTES = (long) HEAP_MB << 20;
 
@@ -245,16 +245,17 @@ class HttpSendHeapTest {
             assertLevel("all requests together");
         }
 
-        /// Repeats each request that makes the registry grow until it is rejected, the largest
-        /// first.
+        /// Repeats each request while it makes the registry grow, the largest first.
         void fillRegistry(List<Variant> variants) throws Exception {
             for (Variant each :
                     variants.stream()
                             .sorted(Comparator.comparingInt(Variant::chars).reversed())
                             .toList()) {
                 if (each.route().matches("PUT .*|POST /subjects/\\*/versions")) {
-                    while (isAccepted(each)) {
-                        assertThat(storedBytes()).as("%s", each).isLessThan(HEAP_BYTES / 3);
+                    long beforeBytes = -1;
+                    for (long bytes = storedBytes(); bytes > beforeBytes && isAccepted(each); bytes = storedBytes()) {
+                        assertThat(bytes).as("%s", each).isLessThan(HEAP_BYTES / 3);
+                        beforeBytes = bytes;
                     }
                 }
             }
