@@ -171,6 +171,16 @@ class DataPathHandlersTest {
     }
 
     @Test
+    void rejectedSequenceHasLogStartOffset() {
+        call(produce, 9, request(ALL, TOPIC, 0, batch(5, 0, "a")));
+
+        var gap = only(call(produce, 9, request(ALL, TOPIC, 0, batch(5, 2, "c"))));
+
+        assertThat(gap.errorCode()).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER.code());
+        assertThat(gap.logStartOffset()).isZero();
+    }
+
+    @Test
     void retryReturnsOriginalOffset() {
         call(produce, 9, request(ALL, TOPIC, 0, batch(5, 0, "a")));
         call(produce, 9, request(ALL, TOPIC, 0, batch(5, 1, "b")));

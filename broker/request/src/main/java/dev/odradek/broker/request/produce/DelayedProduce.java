@@ -138,7 +138,7 @@ final class DelayedProduce {
             BatchAppender.Result appendResult) {
         switch (appendResult) {
             case BatchAppender.Rejected rejected -> {
-                rejected(pending, rejected);
+                rejected(pending, partition, rejected);
                 RejectedBatches.track(context.connection(), arrival, rejected.error());
             }
             case BatchAppender.Appended appended -> {
@@ -166,8 +166,14 @@ final class DelayedProduce {
         }
     }
 
-    private void rejected(PartitionProduceResponse pending, BatchAppender.Rejected rejected) {
+    private void rejected(
+            PartitionProduceResponse pending,
+            Partition partition,
+            BatchAppender.Rejected rejected) {
         failed(pending, rejected.error(), rejected.message());
+        if (hasLogStartOffset(rejected.error())) {
+            pending.logStartOffset(partition.log().logStartOffset());
+        }
         for (RecordError error : rejected.recordErrors()) {
             pending.recordErrors()
                     .add(
@@ -175,6 +181,21 @@ final class DelayedProduce {
                                     .batchIndex(error.batchIndex())
                                     .batchIndexErrorMessage(error.message()));
         }
+    }
+
+    /// Whether Kafka returns the log start offset together with an error of an append.
+    private static boolean hasLogStartOffset(ErrorCode error) {
+        return switch (error) {
+            case NOT_LEADER_OR_FOLLOWER,
+                    UNKNOWN_TOPIC_OR_PARTITION,
+                    KAFKA_STORAGE_ERROR,
+                    MESSAGE_TOO_LARGE,
+                    RECORD_LIST_TOO_LARGE,
+                    CORRUPT_MESSAGE,
+                    UNSUPPORTED_COMPRESSION_TYPE ->
+                    false;
+            default -> true;
+        };
     }
 
     /// Returns how long an append may wait for its log directory. With acks=0 there is no limit,
