@@ -16,6 +16,9 @@ import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.TimestampType;
+import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -134,11 +137,7 @@ public final class MarkerAppender {
             try {
                 outcome =
                         partition.append(
-                                ControlRecords.markerBatch(
-                                        end.producerId(),
-                                        end.producerEpoch(),
-                                        clock.wallMs(),
-                                        end.marker()),
+                                markerBatch(),
                                 AppendOrigin.COORDINATOR,
                                 true,
                                 Partition.ANY_EPOCH,
@@ -150,6 +149,19 @@ public final class MarkerAppender {
                         partition.topicPartition().toString(),
                         bug);
             }
+        }
+
+        /// Returns the marker, which has the timestamp type of its topic like any other batch.
+        private ByteBuf markerBatch() {
+            long nowMs = clock.wallMs();
+            ByteBuf batch =
+                    ControlRecords.markerBatch(
+                            end.producerId(), end.producerEpoch(), nowMs, end.marker());
+            if (partition.log().config().messages().timestampType()
+                    == TimestampType.LOG_APPEND_TIME) {
+                new RecordBatchView().wrap(batch, 0).logAppendTime(nowMs);
+            }
+            return batch;
         }
 
         @Override

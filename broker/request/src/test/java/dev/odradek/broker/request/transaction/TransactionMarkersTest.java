@@ -24,6 +24,9 @@ import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.broker.request.ScriptedCoordinator;
 import dev.odradek.broker.request.group.OffsetFetchHandler;
 import dev.odradek.log.LogConfig;
+import dev.odradek.log.LogSlice;
+import dev.odradek.log.MessageConfig;
+import dev.odradek.log.ReadBound;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -44,8 +47,11 @@ import dev.odradek.wire.message.WriteTxnMarkersRequest.WritableTxnMarker;
 import dev.odradek.wire.message.WriteTxnMarkersRequest.WritableTxnMarkerTopic;
 import dev.odradek.wire.message.WriteTxnMarkersResponse;
 import dev.odradek.wire.record.RecordBatchBuilder;
+import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.TimestampType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +63,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests writing transaction markers to real logs: two partitions of a topic, of which this broker
 /// leads the first, and the only partition of the offsets topic.
@@ -206,6 +213,24 @@ class TransactionMarkersTest {
 
         assertThat(led.log().lastStableOffset()).isEqualTo(stableOffset);
         assertThat(errors(current.start(markers, 2, abort))).containsExactly(ErrorCode.NONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void markerHasTheTimestampTypeOfItsTopic(TimestampType type) throws IOException {
+        var messages = new MessageConfig(1_000, 1_000, type, Long.MAX_VALUE, Long.MAX_VALUE, null);
+        led.log().reconfigure(led.log().config().with(messages));
+        begin(PRODUCER, 0);
+
+        write(marker(PRODUCER, 0, true, partition(0)));
+
+        var slice = (LogSlice) led.log().read(1, 1_000, ReadBound.LOG_END, true);
+        ByteBuf bytes = Unpooled.buffer();
+        slice.readInto(bytes);
+        slice.release();
+        RecordBatchView marker = new RecordBatchView().wrap(bytes, 0);
+        assertThat(marker.isCrcValid()).isTrue();
+        assertThat(marker.isLogAppendTime()).isEqualTo(type == TimestampType.LOG_APPEND_TIME);
     }
 
     @Test
