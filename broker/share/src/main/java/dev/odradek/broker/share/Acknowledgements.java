@@ -38,12 +38,12 @@ final class Acknowledgements {
         return all;
     }
 
+    /// Extracts the acknowledgements of a request. Here too, partitions without any are omitted.
     static Acknowledgements of(ShareAcknowledgeRequest request) {
         var all = new Acknowledgements();
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 var of = new PartitionId(topic.topicId(), partition.partitionIndex());
-                all.byPartition.putIfAbsent(of, new ArrayList<>());
                 for (var each : partition.acknowledgementBatches()) {
                     all.add(of, each.firstOffset(), each.lastOffset(), each.acknowledgeTypes());
                 }

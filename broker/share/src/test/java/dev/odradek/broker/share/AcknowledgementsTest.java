@@ -1,0 +1,21 @@
+package dev.odradek.broker.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.ShareAcknowledgeRequest;
+import dev.odradek.wire.message.ShareAcknowledgeRequest.AcknowledgePartition;
+import dev.odradek.wire.message.ShareAcknowledgeRequest.AcknowledgeTopic;
+import org.junit.jupiter.api.Test;
+
+class AcknowledgementsTest {
+    @Test
+    void omitsPartitionWithoutAcknowledgements() {
+        var topic = new AcknowledgeTopic().topicId(new Uuid(1, 2));
+        topic.partitions().add(new AcknowledgePartition());
+        var request = new ShareAcknowledgeRequest();
+        request.topics().add(topic);
+
+        assertThat(Acknowledgements.of(request).partitions()).isEmpty();
+    }
+}
