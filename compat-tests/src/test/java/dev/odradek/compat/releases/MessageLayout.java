@@ -22,7 +22,7 @@ record MessageLayout(JsonNode schema, int version) {
                 && (text.endsWith("+") || version <= Integer.parseInt(bounds[bounds.length - 1]));
     }
 
-    private boolean isFlexible() {
+    boolean isFlexible() {
         return isIn(schema.path("flexibleVersions"));
     }
 
@@ -61,7 +61,7 @@ record MessageLayout(JsonNode schema, int version) {
     }
 
     /// Returns the common struct that is the type of a field, or else the field itself.
-    private JsonNode structOf(JsonNode field) {
+    JsonNode structOf(JsonNode field) {
         String type = field.path("type").asText().replace("[]", "");
         return schema.path("commonStructs")
                 .valueStream()
@@ -70,7 +70,8 @@ record MessageLayout(JsonNode schema, int version) {
                 .orElse(field);
     }
 
-    private List<JsonNode> fields(JsonNode struct, boolean tagged) {
+    /// Returns the tagged fields of a struct in this version, or all its other fields.
+    List<JsonNode> fields(JsonNode struct, boolean tagged) {
         return struct.path("fields")
                 .valueStream()
                 .filter(field -> field.has("tag") == tagged)

@@ -13,20 +13,22 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /// The schemas and classes of one Kafka release, isolated from those on the class path.
-final class ReleaseJars implements AutoCloseable {
-    private static final JsonMapper JSON =
+public final class ReleaseJars implements AutoCloseable {
+    static final JsonMapper JSON =
             JsonMapper.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
 
     private final Map<String, MessageSchema> schemas = new TreeMap<>();
     private final URLClassLoader loader;
 
-    ReleaseJars(KafkaRelease release) throws IOException {
+    public ReleaseJars(KafkaRelease release) throws IOException {
         List<URL> urls = new ArrayList<>();
         try (Stream<Path> jars = Files.list(release.jars())) {
             for (Path jar : jars.toList()) {
@@ -57,6 +59,21 @@ final class ReleaseJars implements AutoCloseable {
     /// Returns the schemas, sorted by name.
     Map<String, MessageSchema> schemas() {
         return schemas;
+    }
+
+    /// Returns a codec for the release's requests and responses.
+    public MessageCodec codec() {
+        return new MessageCodec(loader);
+    }
+
+    /// Returns the names of the release's broker and topic settings.
+    public Set<String> settingNames() throws ReflectiveOperationException {
+        Set<String> names = new TreeSet<>();
+        for (Object settings : List.of(brokerSettings(), topicSettings())) {
+            ((Set<?>) settings.getClass().getMethod("names").invoke(settings))
+                    .forEach(name -> names.add(name.toString()));
+        }
+        return names;
     }
 
     /// Returns the stable levels that the release's controllers support, by feature name.
