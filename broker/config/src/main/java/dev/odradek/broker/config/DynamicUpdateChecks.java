@@ -65,6 +65,12 @@ public final class DynamicUpdateChecks {
         listeners(before, after);
     }
 
+    /// @param changed the settings that an update sets
+    /// @throws InvalidSettingException if a value is outside the bounds that other settings define
+    public static void checkBounds(BrokerConfig config, Map<String, String> changed) {
+        GroupChecks.checkUpdate(config, changed);
+    }
+
     /// @throws InvalidSettingException if a listener that both plans bind changes its security
     ///   protocol
     static void checkProtocols(ListenerPlan before, ListenerPlan after) {

@@ -65,7 +65,7 @@ final class GroupChecks {
                             StreamsGroupSettings.GROUP_STREAMS_ASSIGNMENT_INTERVAL_MS,
                             StreamsGroupSettings.GROUP_STREAMS_MAX_ASSIGNMENT_INTERVAL_MS));
 
-    /// The settings whose dynamic values are clamped to their bounds instead of being rejected.
+    /// The settings whose stored values are clamped to their bounds instead of being rejected.
     private static final List<String> CLAMPED =
             List.of(
                     GroupSettings.GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS.name(),
@@ -77,21 +77,7 @@ final class GroupChecks {
     /// @throws InvalidSettingException with a one-line message for the first violated constraint
     static void check(BrokerConfig config) {
         for (Bounded bounded : BOUNDED) {
-            int min = config.get(bounded.min());
-            int value = config.get(bounded.value());
-            int max = config.get(bounded.max());
-            require(
-                    value >= min && value <= max,
-                    bounded.value(),
-                    value,
-                    "must be between "
-                            + bounded.min()
-                            + "="
-                            + min
-                            + " and "
-                            + bounded.max()
-                            + "="
-                            + max);
+            requireWithinBounds(config, bounded, config.get(bounded.value()));
         }
         longerThanHeartbeat(
                 config,
@@ -132,6 +118,34 @@ final class GroupChecks {
                 GroupSettings.GROUP_COORDINATOR_REBALANCE_PROTOCOLS,
                 String.join(",", protocols),
                 "must include classic");
+    }
+
+    /// Rejects new dynamic values outside their bounds. Only stored ones are clamped, because the
+    /// bounds can change with a restart.
+    static void checkUpdate(BrokerConfig config, Map<String, String> changed) {
+        for (Bounded bounded : BOUNDED) {
+            String text = changed.get(bounded.value().name());
+            if (text != null && bounded.value().tryParse(text) instanceof Integer value) {
+                requireWithinBounds(config, bounded, value);
+            }
+        }
+    }
+
+    private static void requireWithinBounds(BrokerConfig config, Bounded bounded, int value) {
+        int min = config.get(bounded.min());
+        int max = config.get(bounded.max());
+        require(
+                value >= min && value <= max,
+                bounded.value(),
+                value,
+                "must be between "
+                        + bounded.min()
+                        + "="
+                        + min
+                        + " and "
+                        + bounded.max()
+                        + "="
+                        + max);
     }
 
     /// Clamps the assignment intervals to their bounds. Source: Kafka

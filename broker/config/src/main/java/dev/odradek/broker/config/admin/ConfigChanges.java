@@ -284,6 +284,7 @@ public final class ConfigChanges {
         try {
             variables = resolve(forOneBroker, proposed, changed);
             DynamicRules.check(changed, forOneBroker, variables);
+            DynamicUpdateChecks.checkBounds(broker, changed);
         } catch (InvalidSettingException e) {
             return Rejected.invalidRequest(e.line());
         }

@@ -149,6 +149,15 @@ class ConfigChangesTest {
     }
 
     @Test
+    void rejectsAssignmentIntervalOutsideItsBounds() {
+        for (String type : List.of("consumer", "share", "streams")) {
+            String name = "group." + type + ".assignment.interval.ms";
+            assertThat(broker("", name, "15000")).isInstanceOf(Accepted.class);
+            assertThat(broker("", name, "15001")).isInstanceOf(Rejected.class);
+        }
+    }
+
+    @Test
     void rejectsDynamicLimitThatBlocksAllConnections() {
         for (String name : List.of("max.connections", "max.connection.creation.rate")) {
             String forOneListener = "listener.name.plaintext." + name;
