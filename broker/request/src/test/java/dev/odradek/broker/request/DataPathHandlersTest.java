@@ -545,6 +545,20 @@ class DataPathHandlersTest {
     }
 
     @Test
+    void describesPartitionWithoutLeaderWithoutError() {
+        var id = new Uuid(7, 7);
+        cluster.broker(3, "PLAINTEXT")
+                .fence(3)
+                .topic("offline", id)
+                .partition(id, 0, 3, List.of(3));
+
+        var partition = page(9, null, 0, "offline").topics().getFirst().partitions().getFirst();
+
+        assertThat(partition.errorCode()).isZero();
+        assertThat(partition.leaderId()).isEqualTo(-1);
+    }
+
+    @Test
     void rejectsInvalidCursor() {
         assertThat(page(9, "stock", 0, TOPIC).topics().getFirst().errorCode())
                 .isEqualTo(ErrorCode.INVALID_REQUEST.code());

@@ -152,27 +152,21 @@ public final class DescribeTopicPartitionsHandler
                         .partitionIndex(partition));
     }
 
-    private static ErrorCode error(
+    /// Unlike in Metadata, a partition without a leader that the client can reach has no error.
+    private static int leaderId(
             ClusterImage image, String listener, PartitionRegistration partition) {
         @Nullable BrokerRegistration leader = image.broker(partition.leader());
-        if (leader == null || leader.fenced()) {
-            return ErrorCode.LEADER_NOT_AVAILABLE;
-        }
-        return leader.endpoint(listener).isPresent()
-                ? ErrorCode.NONE
-                : ErrorCode.LISTENER_NOT_FOUND;
+        return leader == null || leader.fenced() || leader.endpoint(listener).isEmpty()
+                ? PartitionRegistration.NO_LEADER
+                : partition.leader();
     }
 
     private static DescribeTopicPartitionsResponsePartition describe(
             ClusterImage image, String listener, int index, PartitionRegistration partition) {
-        ErrorCode error = error(image, listener, partition);
+
         return new DescribeTopicPartitionsResponsePartition()
-                .errorCode(error.code())
                 .partitionIndex(index)
-                .leaderId(
-                        error == ErrorCode.NONE
-                                ? partition.leader()
-                                : PartitionRegistration.NO_LEADER)
+                .leaderId(leaderId(image, listener, partition))
                 .leaderEpoch(partition.leaderEpoch())
                 .replicaNodes(partition.replicas())
                 .isrNodes(partition.isr())
