@@ -1,6 +1,7 @@
 package dev.odradek.compat.comparison;
 
 import dev.odradek.compat.comparison.Setting.Range;
+import dev.odradek.compat.comparison.Setting.Scope;
 import java.util.List;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -61,6 +62,18 @@ record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, St
                             10 * MINUTE_MS,
                             Long.MAX_VALUE,
                             "Kafka applies it to the records of its coordinators"),
+                    new Restriction(
+                            Pattern.compile("max\\.decompressed\\.message\\.bytes"),
+                            setting ->
+                                    new Range(
+                                            setting.scope() == Scope.NODE ? MIB : 0,
+                                            Long.MAX_VALUE),
+                            "Kafka applies the value of a broker to the records of its coordinators"),
+                    between(
+                            "internal\\.segment\\.bytes",
+                            100,
+                            Long.MAX_VALUE,
+                            "a transaction marker must fit"),
                     between(
                             "(?!.*(heartbeat|assignment|offset)\\.interval).*interval\\.ms",
                             100,

@@ -24,6 +24,7 @@ final class WriteSteps {
     /// moment at which a broker checks one then makes no difference.
     private static final long OFF_THE_HOUR_MS = Duration.ofMinutes(22).toMillis();
 
+    private static final int MARKER_BYTES = 78;
     private static final int BATCH_BYTES_MAX = 1_100_000;
 
     /// The producer of the open transaction.
@@ -64,9 +65,11 @@ final class WriteSteps {
         logs.forEach(this::awaitCommit);
     }
 
-    /// Kafka checks the timestamp of a marker too, and never ends a transaction if it is too old.
+    /// Kafka validates a marker like any batch, and never ends a transaction whose marker it
+    /// rejects.
     private static boolean acceptsMarkers(Log log) {
-        return log.configs().number("message.timestamp.before.max.ms") > OFF_THE_HOUR_MS / 2;
+        return log.configs().number("message.timestamp.before.max.ms") > OFF_THE_HOUR_MS / 2
+                && log.configs().number("max.message.bytes") >= MARKER_BYTES;
     }
 
     void deleteRecords(List<Log> logs) {
