@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Odradek waits only where Kafka does. Each seed is one [Scenario] on a pair of [Clusters].
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DrawnSettingsAgreeWithKafkaIT {
-    private static final int DIFFERENCES_SHOWN = 100;
+    private static final int DIFFERENCES_SHOWN = 10;
 
     private @Nullable Clusters clusters;
 

@@ -1,6 +1,7 @@
 package dev.odradek.compat.comparison;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.odradek.compat.comparison.Clusters.Both;
 import dev.odradek.compat.security.AccessRequest;
@@ -274,9 +275,14 @@ final class FetchSteps {
                     for (JsonNode partition : copy.findParents("records")) {
                         List<FetchedBatch> batches = FetchedBatch.of(partition.path("records"));
                         ((ObjectNode) partition).put("records", batches.toString());
+                        // A consumer ignores the aborted transactions that begin after the records.
                         if (batches.isEmpty()) {
-                            // Without records, a consumer does not look at this list.
                             ((ObjectNode) partition).remove("abortedTransactions");
+                        } else if (partition.path("abortedTransactions")
+                                instanceof ArrayNode aborted) {
+                            aborted.removeIf(each ->
+                                    each.path("firstOffset").asLong()
+                                            > batches.getLast().lastOffset());
                         }
                     }
                 });

@@ -70,6 +70,11 @@ record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, St
                                             Long.MAX_VALUE),
                             "Kafka applies the value of a broker to the records of its coordinators"),
                     between(
+                            "connections\\.max\\.idle\\.ms",
+                            0,
+                            Integer.MAX_VALUE,
+                            "Kafka overflows when it converts it to nanoseconds, and closes every connection"),
+                    between(
                             "internal\\.segment\\.bytes",
                             100,
                             Long.MAX_VALUE,

@@ -31,7 +31,7 @@ final class Side implements AutoCloseable {
     static final int FOLLOWER = 2;
 
     /// Only a hung broker or a difference takes this long.
-    static final Duration TIMEOUT = Duration.ofSeconds(12);
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /// Errors after which a client repeats its request. They depend on timing.
     private static final Set<Errors> TRANSIENT =

@@ -47,7 +47,10 @@ final class Waits {
         boolean odradek = observed.odradek().hasExpired(sides.odradek(), meter, Duration.ZERO);
         boolean kafka =
                 observed.kafka()
-                        .hasExpired(sides.kafka(), meter, odradek ? LATE_MARK : Duration.ZERO);
+                        .hasExpired(
+                                sides.kafka(),
+                                meter,
+                                odradek && !isAhead ? LATE_MARK : Duration.ZERO);
         if (!comparison.exempts(Exemption.RESPONSE_CANNOT_GROW, kafka && !odradek && !canGrow)
                 && !comparison.exempts(
                         Exemption.OFFSET_NOT_YET_READABLE, odradek && !kafka && isAhead)) {
