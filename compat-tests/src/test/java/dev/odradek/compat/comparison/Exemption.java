@@ -8,6 +8,7 @@ enum Exemption {
             "a consumer waits at an offset above the high watermark or last stable offset"),
     RETENTION_WITHOUT_CLEANER(
             "retention applies to a compacted topic even while the cleaner is off"),
+    RECORDS_WITHOUT_TIMESTAMPS("such records expire by the last write of their segment"),
     RECOMPRESSED_SIZES("the size of a batch that the broker compresses is up to its libraries"),
     ROLLED_BY_THE_CLOCK("a time index fills with append times, which depend on the clock"),
     CONVERTED_FETCH("the broker decides how many old messages a response has"),

@@ -44,6 +44,13 @@ final class Log {
         return configs.text("message.timestamp.type").equals("LogAppendTime");
     }
 
+    boolean hasUntimedRecords() {
+        return !hasAppendTimes()
+                && batches.stream()
+                        .anyMatch(batch ->
+                                batch.maxTimestamp() < 0 && !batch.format().endsWith("marker"));
+    }
+
     long startOffset() {
         return startOffset;
     }

@@ -28,9 +28,11 @@ final class RetentionSteps {
         awaitCheck();
         for (Log log : logs.stream().filter(Log::hasSameLayout).toList()) {
             if (comparison.exempts(
-                    Exemption.RETENTION_WITHOUT_CLEANER,
-                    List.of("compact,delete", "delete,compact")
-                            .contains(log.configs().text("cleanup.policy")))) {
+                            Exemption.RETENTION_WITHOUT_CLEANER,
+                            List.of("compact,delete", "delete,compact")
+                                    .contains(log.configs().text("cleanup.policy")))
+                    || comparison.exempts(
+                            Exemption.RECORDS_WITHOUT_TIMESTAMPS, log.hasUntimedRecords())) {
                 continue;
             }
             Request earliest = log.listOffsets(clusters, -2);
