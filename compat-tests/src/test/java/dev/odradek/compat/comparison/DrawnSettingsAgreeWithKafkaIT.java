@@ -22,9 +22,9 @@ class DrawnSettingsAgreeWithKafkaIT {
 
     private @Nullable Clusters clusters;
 
-    /// The default seeds cover both Kafka releases, and a follower that is up and down.
+    /// The default seeds share one pair of clusters, and cover a backlog and a stopped follower.
     static LongStream seeds() {
-        long first = Long.getLong("seed", 169);
+        long first = Long.getLong("seed", 195);
         return LongStream.range(first, first + Integer.getInteger("odradek.comparison.seeds", 3));
     }
 
