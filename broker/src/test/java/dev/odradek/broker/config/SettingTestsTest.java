@@ -76,7 +76,8 @@ class SettingTestsTest {
         assertThat(Planting.editedClasses(IgnoredSetting.EDITS)).isNotEmpty();
     }
 
-    /// `-Dsettings=<pattern>` selects rows of the table; all of them take ten minutes. The other modules must be compiled.
+    /// `-Dsettings=<pattern>` selects rows of the table; all of them take ten minutes. The other
+    /// modules must be compiled.
     @Test
     @Tag("long")
     void everyTestFailsIfItsSettingIsIgnored(@TempDir Path directory) throws Exception {

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// one must fill the registry. All of them take a quarter of an hour.
 @Tag("long")
 class HttpSendHeapTest {
-    private static final String SELECTED = System.getProperty("odradek.sizes.routes", "PUT .*|console configs/alter");
+    private static final String SELECTED =
+            System.getProperty("odradek.sizes.routes", "PUT .*|console configs/alter");
     private static final int HEAP_MB = 128;
     private static final long HEAP_BYTES = (long) HEAP_MB << 20;
 
@@ -253,7 +254,9 @@ class HttpSendHeapTest {
                             .toList()) {
                 if (each.route().matches("PUT .*|POST /subjects/\\*/versions")) {
                     long beforeBytes = -1;
-                    for (long bytes = storedBytes(); bytes > beforeBytes && isAccepted(each); bytes = storedBytes()) {
+                    for (long bytes = storedBytes();
+                            bytes > beforeBytes && isAccepted(each);
+                            bytes = storedBytes()) {
                         assertThat(bytes).as("%s", each).isLessThan(HEAP_BYTES / 3);
                         beforeBytes = bytes;
                     }

@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Lets a [Tenant] send each API of a broker to a node whose heap is half full. Each string and
 /// list in turn is as large as the node accepts, and every request has new names. The node must
-/// survive, and its heap must level off. `-Dodradek.sizes.apis=<regex>` selects APIs; all of them take ten minutes.
+/// survive, and its heap must level off. `-Dodradek.sizes.apis=<regex>` selects APIs; all of them
+/// take ten minutes.
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SentRequestsHeapTest {
@@ -78,7 +79,8 @@ class SentRequestsHeapTest {
     }
 
     static List<Api<?, ?>> apis() {
-        String selected = System.getProperty("odradek.sizes.apis", "PRODUCE|FETCH|METADATA|JOIN_GROUP");
+        String selected =
+                System.getProperty("odradek.sizes.apis", "PRODUCE|FETCH|METADATA|JOIN_GROUP");
         return Apis.all().stream()
                 .filter(api -> api.listeners().contains(Api.Listener.BROKER))
                 .filter(api -> api.key().name().matches(selected))

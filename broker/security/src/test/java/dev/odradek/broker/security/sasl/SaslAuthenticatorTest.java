@@ -163,7 +163,8 @@ class SaslAuthenticatorTest {
 
     private Authenticator begin(
             Map<String, EnabledMechanism> mechanisms, boolean servesOldClients) {
-        return begin(new SaslListener(mechanisms, 1000, DELAY_MS, servesOldClients, _ -> {}, clock));
+        return begin(
+                new SaslListener(mechanisms, 1000, DELAY_MS, servesOldClients, _ -> {}, clock));
     }
 
     private Authenticator begin(Authenticator.Factory listener) {
@@ -365,7 +366,8 @@ class SaslAuthenticatorTest {
                         "cluster",
                         () -> ClusterImage.EMPTY,
                         new SaslTest.AcceptingCustomSasl(new ArrayList<>()),
-                        _ -> null, _ -> {});
+                        _ -> null,
+                        _ -> {});
         authenticator = begin(sasl.listener(SaslNode.LISTENER));
         handshake(1, "PLAIN");
 
