@@ -344,6 +344,9 @@ class AuthorizationRaceTest {
         if (Set.of(Apis.OFFSET_COMMIT, Apis.OFFSET_FETCH).contains(row.api())) {
             request.with("", "member_id").with(-1, "member_epoch");
         }
+        if (row.api().equals(Apis.SHARE_ACKNOWLEDGE)) {
+            request.with(List.of(new SampleRequest()), "acknowledgement_batches");
+        }
         if (Set.of(Apis.FETCH, Apis.SHARE_FETCH, Apis.SHARE_ACKNOWLEDGE).contains(row.api())) {
             // A fetch that names only an unknown ID would not call the authorizer once it has
             // started.
