@@ -48,10 +48,12 @@ final class SimulateClusters {
         System.exit(passed ? 0 : 1);
     }
 
-    /// Starts another JVM that prints the hash of one seed.
+    /// Starts another JVM that prints the hash of one seed. It has the heap of Maven's test JVMs,
+    /// because a node sizes some of its pools by the heap.
     static Process startHashing(Preset preset, long seed) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx1g",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "--enable-native-access=ALL-UNNAMED",
