@@ -136,14 +136,14 @@ class SecuredClientsIT {
         check(logins(ForeignClient.PLATFORMATIC), "Connection closed", "acknowledged");
     }
 
-    /// Before 2.6.1, librdkafka does not echo the SCRAM nonce correctly, and Apache Kafka 4.3.1
-    /// rejects it too.
+    /// Before 2.6.1, librdkafka does not echo the SCRAM nonce correctly, which only Apache Kafka 4
+    /// rejects.
     @Test
     void confluentPythonAuthenticatesOrGetsExpectedError() throws IOException {
         var outcomes = new ArrayList<>(logins(ForeignClient.CONFLUENT_PYTHON));
         var librdkafka = Version.parse(outcomes.removeLast().replace("librdkafka: ", ""));
-        boolean repeatsNonce = librdkafka.compareTo(Version.parse("2.6.1")) >= 0;
-        check(outcomes, "brokers are down", repeatsNonce ? "acknowledged" : SCRAM_ERROR);
+        boolean isRejected = KIND == Kind.KAFKA && librdkafka.compareTo(Version.parse("2.6.1")) < 0;
+        check(outcomes, "brokers are down", isRejected ? SCRAM_ERROR : "acknowledged");
     }
 
     private List<String> logins(ForeignClient client) throws IOException {
