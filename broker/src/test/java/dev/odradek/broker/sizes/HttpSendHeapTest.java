@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class HttpSendHeapTest {
     private static final String SELECTED =
-            System.getProperty("odradek.sizes.routes", "PUT .*|console configs/alter");
+            System.getProperty("odradek.sizes.routes", "POST /subjects/./versions");
     private static final int HEAP_MB = 128;
     private static final long HEAP_BYTES = (long) HEAP_MB << 20;
 
@@ -255,7 +255,7 @@ class HttpSendHeapTest {
                 if (each.route().matches("PUT .*|POST /subjects/\\*/versions")) {
                     long beforeBytes = -1;
                     for (long bytes = storedBytes();
-                            bytes > beforeBytes && isAccepted(each);
+                            bytes > beforeBytes && isAcceptedRepeatedly(each);
                             bytes = storedBytes()) {
                         assertThat(bytes).as("%s", each).isLessThan(HEAP_BYTES / 3);
                         beforeBytes = bytes;
@@ -266,6 +266,16 @@ class HttpSendHeapTest {
             assertLevel("a full registry");
             site.skim(site.registry("/schemas?subjectPrefix=:*:"));
             site.skim(site.page("/console/api/subjects"));
+        }
+
+        /// Sends a batch of requests, because reading the registry's size takes longer than one.
+        private boolean isAcceptedRepeatedly(Variant variant) throws Exception {
+            for (int i = 0; i < AT_A_TIME; i++) {
+                if (!isAccepted(variant)) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         private void assertLevel(String after) throws Exception {
