@@ -48,12 +48,15 @@ final class SimulateClusters {
         System.exit(passed ? 0 : 1);
     }
 
-    /// Starts another JVM that prints the hash of one seed. It has the heap of Maven's test JVMs,
-    /// because a node sizes some of its pools by the heap.
+    /// Starts another JVM that prints the hash of one seed. Its heap differs from that of Maven's
+    /// test JVMs. All its objects have the same identity hash code, because two JVMs that run the
+    /// same code would otherwise often draw the same ones.
     static Process startHashing(Preset preset, long seed) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx1g",
+                        "-Xmx2g",
+                        "-XX:+UnlockExperimentalVMOptions",
+                        "-XX:hashCode=2",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "--enable-native-access=ALL-UNNAMED",

@@ -74,7 +74,11 @@ final class GroupFlush {
                 applyToAll(withEpochs, each -> disk.syncDirectory(each.directory()));
             }
         }
-        pending.values().forEach(PendingFlush::complete);
+        for (PartitionLog log : logs) {
+            if (pending.get(log) instanceof PendingFlush flush) {
+                flush.complete();
+            }
+        }
         return true;
     }
 

@@ -27,12 +27,14 @@ import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -55,7 +57,7 @@ final class LogLoading {
     private final ConcurrentLinkedQueue<LogDirectoryException> failures =
             new ConcurrentLinkedQueue<>();
     private final Map<LogDirectory, LogDirectoryException> failedDirectories =
-            new ConcurrentHashMap<>();
+            new ConcurrentSkipListMap<>(Comparator.comparing(LogDirectory::path));
     private final AtomicLong scannedBytes = new AtomicLong();
     private final AtomicLong truncatedBytes = new AtomicLong();
     private final Map<String, LogConfig> configs = new ConcurrentHashMap<>();

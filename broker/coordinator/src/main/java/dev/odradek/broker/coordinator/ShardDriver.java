@@ -27,9 +27,10 @@ import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.record.ControlRecords;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -69,7 +70,9 @@ final class ShardDriver<S extends CoordinatorShard> {
     private final Runnable onWritten;
     private final RateLimitedLog eventLog;
 
-    private final Set<ResponseFuture<?>> pendingRequests = ConcurrentHashMap.newKeySet();
+    // In order of arrival, so that a simulation fails them in the same order in every run.
+    private final Set<ResponseFuture<?>> pendingRequests =
+            Collections.synchronizedSet(new LinkedHashSet<>());
     private final AtomicBoolean closing = new AtomicBoolean();
     private final AtomicBoolean commitQueued = new AtomicBoolean();
     private volatile ShardState state = ShardState.LOADING;
@@ -248,7 +251,8 @@ final class ShardDriver<S extends CoordinatorShard> {
             enqueue(this::closeNow);
             if (log.isStalled()) {
                 // The queue may be blocked for as long as the stall lasts.
-                pendingRequests.forEach(request -> request.fail(ErrorCode.NOT_COORDINATOR));
+                List.copyOf(pendingRequests)
+                        .forEach(request -> request.fail(ErrorCode.NOT_COORDINATOR));
             }
         }
     }
