@@ -18,6 +18,8 @@ final class AddressProbes {
         long deadlineMs;
         // The result of the last request, or null before the first has completed.
         @Nullable ErrorCode result;
+        // A fetch before this time shows that the replica was running when the probe failed.
+        long warnBeforeMs = Long.MIN_VALUE;
 
         Probe(ReplicaKey key, QuorumEndpoint address) {
             this.key = key;
@@ -50,22 +52,27 @@ final class AddressProbes {
         }
     }
 
-    void onResponse(RaftEvent.ProbeResponded e) {
+    void onResponse(RaftEvent.ProbeResponded e, long nowMs) {
         Probe probe = probes.get(e.from());
         if (probe != null && probe.number == e.number()) {
             probe.number = 0;
             probe.result = e.error();
-            if (e.error() != ErrorCode.NONE) {
-                effects.add(new Effect.Warn(describe(probe)));
-            }
+            probe.warnBeforeMs = nowMs + config.fetchTimeoutMs();
         }
     }
 
-    /// Forgets the result for a node that has been formatted again since.
-    void onFetch(ReplicaKey replica) {
+    /// Forgets the success of a node that has been formatted again since. Reports a recent failure
+    /// only now, because the probe of a node that has stopped fails too.
+    void onFetch(ReplicaKey replica, long nowMs) {
         Probe probe = probes.get(replica.id());
-        if (probe != null && probe.result == ErrorCode.NONE && !replica.matches(probe.key)) {
+        if (probe == null) {
+            return;
+        }
+        if (probe.result == ErrorCode.NONE && !replica.matches(probe.key)) {
             probes.remove(replica.id());
+        } else if (probe.result != ErrorCode.NONE && nowMs < probe.warnBeforeMs) {
+            probe.warnBeforeMs = Long.MIN_VALUE;
+            effects.add(new Effect.Warn(describe(probe)));
         }
     }
 

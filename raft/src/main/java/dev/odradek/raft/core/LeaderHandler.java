@@ -47,7 +47,7 @@ final class LeaderHandler {
         long knownBefore = leader.state().highWatermark();
         Effect.Response response = fetch(e, leader.state(), nowMs);
         leader.state().onFetchArrived(e, nowMs);
-        leader.probes().onFetch(e.replica());
+        leader.probes().onFetch(e.replica(), nowMs);
         boolean nothingNew =
                 response instanceof Effect.Response.Empty empty
                         && empty.highWatermark() <= e.highWatermark();

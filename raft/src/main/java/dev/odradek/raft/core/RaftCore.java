@@ -109,7 +109,7 @@ public final class RaftCore {
                     hints.handleCommonResponse(e.error(), e.leader(), nowMs);
             case RaftEvent.ProbeResponded e -> {
                 if (state.role() instanceof Role.Leader leader) {
-                    leader.probes().onResponse(e);
+                    leader.probes().onResponse(e, nowMs);
                 }
             }
             case RaftEvent.MembershipResponded e -> following.onMembershipResponse(e, nowMs);
