@@ -82,7 +82,7 @@ public interface ParsedSchema {
 
     /// Returns the index of each of the [#messageNames] within its parent, followed by that of each
     /// enum constant. Schemas with the same normalized text can differ in these.
-    default List<Integer> messageIndexes() {
+    default List<Integer> declarationIndexes() {
         return List.of();
     }
 }

@@ -81,7 +81,7 @@ public final class ProtobufFormat implements SchemaFormat {
         /// Includes the indexes of constants, because the first one is a default, and the first
         /// alias names its number.
         @Override
-        public List<Integer> messageIndexes() {
+        public List<Integer> declarationIndexes() {
             Stream<Integer> constants =
                     ProtoFiles.enums(file)
                             .flatMap(type ->

@@ -80,9 +80,9 @@ class ProtobufIdentityTest {
     void indexesTellOrdersOfConstantsApart() {
         ParsedSchema file = parse("enum E { B = 2; A = 1; }");
 
-        assertThat(file.messageIndexes())
-                .isEqualTo(parse("enum E { B = 0x2; A = 1; }").messageIndexes())
-                .isNotEqualTo(parse(file.normalized()).messageIndexes());
+        assertThat(file.declarationIndexes())
+                .isEqualTo(parse("enum E { B = 0x2; A = 1; }").declarationIndexes())
+                .isNotEqualTo(parse(file.normalized()).declarationIndexes());
     }
 
     @Test
@@ -135,8 +135,8 @@ class ProtobufIdentityTest {
                 .contains("\"b\"");
         assertThat(Payloads.json(parse(DERIVED.replace("int32", "string")).reader(), payload))
                 .contains("\"a\"");
-        assertThat(parse(FILE).messageIndexes()).containsExactly(0, 0, 1);
-        assertThat(parse(DERIVED).messageIndexes()).containsExactly(0, 1, 2);
+        assertThat(parse(FILE).declarationIndexes()).containsExactly(0, 0, 1);
+        assertThat(parse(DERIVED).declarationIndexes()).containsExactly(0, 1, 2);
         assertThat(Formats.accepts(parse(FILE), HexFormat.of().parseHex("040006"))).isFalse();
     }
 

@@ -38,7 +38,7 @@ final class Acknowledgements {
         return all;
     }
 
-    /// Extracts the acknowledgements of a request. Here too, partitions without any are omitted.
+    /// Like [#of(ShareFetchRequest)]. The generated classes of the two requests share no type.
     static Acknowledgements of(ShareAcknowledgeRequest request) {
         var all = new Acknowledgements();
         for (var topic : request.topics()) {

@@ -181,8 +181,8 @@ final class LargeSchemas {
         }
 
         @Override
-        public List<Integer> messageIndexes() {
-            return call(ParsedSchema::messageIndexes);
+        public List<Integer> declarationIndexes() {
+            return call(ParsedSchema::declarationIndexes);
         }
     }
 }

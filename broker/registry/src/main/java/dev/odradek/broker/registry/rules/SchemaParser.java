@@ -86,7 +86,7 @@ public final class SchemaParser {
                     Guids.fingerprint(schema.canonical()),
                     Guids.fingerprint(schema.normalized()),
                     schema.inlined() instanceof String text ? Guids.fingerprint(text) : null,
-                    Guids.fingerprint(schema.messageIndexes().toString()));
+                    Guids.fingerprint(schema.declarationIndexes().toString()));
         }
     }
 

@@ -7,7 +7,6 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.metadata.MetadataCache;
 import dev.odradek.broker.request.AuthorizedOperations;
-import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
@@ -24,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// Handles DescribeTopicPartitions: returns topics in name order, one page at a time, with their
 /// eligible leader replicas (KIP-966).
@@ -155,15 +153,13 @@ public final class DescribeTopicPartitionsHandler
     /// Unlike in Metadata, a partition without a leader that the client can reach has no error.
     private static int leaderId(
             ClusterImage image, String listener, PartitionRegistration partition) {
-        @Nullable BrokerRegistration leader = image.broker(partition.leader());
-        return leader == null || leader.fenced() || leader.endpoint(listener).isEmpty()
-                ? PartitionRegistration.NO_LEADER
-                : partition.leader();
+        return PartitionHealth.isReachable(image.broker(partition.leader()), listener)
+                ? partition.leader()
+                : PartitionRegistration.NO_LEADER;
     }
 
     private static DescribeTopicPartitionsResponsePartition describe(
             ClusterImage image, String listener, int index, PartitionRegistration partition) {
-
         return new DescribeTopicPartitionsResponsePartition()
                 .partitionIndex(index)
                 .leaderId(leaderId(image, listener, partition))

@@ -181,10 +181,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
 
     private void applyLegacyErrors(FetchedPartition partition) {
         ErrorCode error = ErrorCode.of(partition.response().errorCode());
-        if (error == ErrorCode.KAFKA_STORAGE_ERROR) {
-            // Old clients do not retry an error that they do not know.
-            partition.fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-        } else if ((error == ErrorCode.NONE || error == ErrorCode.OFFSET_OUT_OF_RANGE)
+        if ((error == ErrorCode.NONE || error == ErrorCode.OFFSET_OUT_OF_RANGE)
                 && find(partition) instanceof Partition hosted) {
             if (hosted.log().config().messages().codec() instanceof Codec codec
                     && codec.compression() == Compression.ZSTD) {
