@@ -8,12 +8,16 @@ import dev.odradek.compat.security.AccessRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Sends the requests of one seed to both clusters, and collects the differences.
 final class Comparison {
     private static final int CONTEXT = 300;
+    private static final Set<Errors> INVALID_BATCH =
+            Set.of(Errors.INVALID_RECORD, Errors.INVALID_TIMESTAMP, Errors.MESSAGE_TOO_LARGE);
 
     private final Clusters clusters;
     private final List<String> transcript = new ArrayList<>();
@@ -31,8 +35,23 @@ final class Comparison {
     /// @param mask removes from a response what may differ
     ObjectNode compare(Request request, Consumer<ObjectNode> mask) {
         Both<ObjectNode> responses = clusters.both(side -> side.call(request));
-        compare(request, responses.map(response -> text(response, mask)));
+        if (!exemptsErrors(
+                responses.map(each -> Errors.forCode(each.findPath("errorCode").shortValue())))) {
+            compare(request, responses.map(response -> text(response, mask)));
+        }
         return responses.kafka();
+    }
+
+    private boolean exemptsErrors(Both<Errors> errors) {
+        return switch (errors.kafka()) {
+            case INVALID_COMMIT_OFFSET_SIZE ->
+                    exempts(
+                            Exemption.COMMIT_SIZE_AS_IN_KAFKA_4,
+                            clusters.isLegacy() && errors.odradek() == Errors.UNKNOWN_SERVER_ERROR);
+            case NOT_ENOUGH_REPLICAS ->
+                    exempts(Exemption.VALIDATED_FIRST, INVALID_BATCH.contains(errors.odradek()));
+            default -> false;
+        };
     }
 
     /// Compares a state that the clusters reach in the background. Equal observations end the wait.

@@ -56,21 +56,27 @@ final class FetchSteps {
         Both<String> sizes =
                 batches.map(all -> all.stream().map(FetchedBatch::sizeBytes).toList().toString());
         // Odradek creates the first segment with the first batch.
-        Both<String> segments =
+        Both<List<Long>> segments =
                 clusters.both(side ->
-                        log.endOffset() == 0 ? "" : segments(side.directory(log.toString())));
+                        log.endOffset() == 0
+                                ? List.of()
+                                : segments(side.directory(log.toString())));
         boolean hasSameSizes = sizes.kafka().equals(sizes.odradek());
         boolean hasSameSegments = segments.kafka().equals(segments.odradek());
+        log.onRead(batches.kafka(), segments.kafka(), hasSameSizes && hasSameSegments);
         boolean isCompressed =
                 batches.kafka().stream().anyMatch(batch -> !batch.format().contains("none"));
         if (!comparison.exempts(Exemption.RECOMPRESSED_SIZES, !hasSameSizes && isCompressed)) {
             comparison.compare("The batch sizes of " + log, sizes);
             if (!comparison.exempts(
-                    Exemption.ROLLED_BY_THE_CLOCK, !hasSameSegments && log.hasAppendTimes())) {
-                comparison.compare("The segments of " + log, segments);
+                            Exemption.ROLLED_BY_THE_CLOCK, !hasSameSegments && log.hasAppendTimes())
+                    && !comparison.exempts(
+                            Exemption.ROLLED_WITHOUT_TIMESTAMPS,
+                            new UntimedRecords(log).causeFirstDifference(segments))) {
+                comparison.compare("The segments of " + log, segments.map(List::toString));
             }
         }
-        log.onRead(batches.kafka(), hasSameSizes && hasSameSegments);
+
         if (log.isReplicated() && clusters.isFollowerUp()) {
             Request atEnd = whole(log, log.endOffset(), CONSUMER).to(Side.FOLLOWER);
             clusters.each(side ->
@@ -103,14 +109,13 @@ final class FetchSteps {
         return clusters.latest("Fetch", fields(positions, fetcher));
     }
 
-    private static String segments(Path directory) {
+    private static List<Long> segments(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".log"))
                     .map(name -> Long.parseLong(name.replace(".log", "")))
                     .sorted()
-                    .toList()
-                    .toString();
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -12,6 +12,7 @@ final class Log {
     private long startOffset;
     private long endOffset;
     private List<FetchedBatch> batches = List.of();
+    private List<Long> segments = List.of();
     private boolean hasSameLayout = true;
     private boolean hasTransactions;
 
@@ -44,11 +45,9 @@ final class Log {
         return configs.text("message.timestamp.type").equals("LogAppendTime");
     }
 
-    boolean hasUntimedRecords() {
-        return !hasAppendTimes()
-                && batches.stream()
-                        .anyMatch(batch ->
-                                batch.maxTimestamp() < 0 && !batch.format().endsWith("marker"));
+    /// Returns the base offsets of the segments.
+    List<Long> segments() {
+        return segments;
     }
 
     long startOffset() {
@@ -77,8 +76,9 @@ final class Log {
 
     /// @param isSameLayout whether both clusters have batches of the same sizes in the same
     ///   segments
-    void onRead(List<FetchedBatch> all, boolean isSameLayout) {
+    void onRead(List<FetchedBatch> all, List<Long> baseOffsets, boolean isSameLayout) {
         batches = all;
+        segments = baseOffsets;
         hasSameLayout = isSameLayout;
     }
 

@@ -75,8 +75,15 @@ final class QuerySteps {
             timestamp = dice.number(MAX_TIMESTAMP, stored - 1, stored, stored + 1);
         }
         Request query = log.listOffsets(clusters, timestamp).with("isolationLevel", dice.below(2));
-        comparison.compare(
-                new Request(query.api(), version, query.fields()), QuerySteps::maskClock);
+        var request = new Request(query.api(), version, query.fields());
+        if (!comparison.exempts(
+                Exemption.SEARCHED_WITHOUT_TIMESTAMPS,
+                (timestamp >= 0 || timestamp == MAX_TIMESTAMP)
+                        && new UntimedRecords(log).fillSegment()
+                        && clusters.sides().kafka().call(request).findPath("timestamp").asLong()
+                                < 0)) {
+            comparison.compare(request, QuerySteps::maskClock);
+        }
     }
 
     /// Masks append times and the timestamps of markers. No record's timestamp is that recent.

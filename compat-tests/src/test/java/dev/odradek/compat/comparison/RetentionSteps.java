@@ -28,17 +28,21 @@ final class RetentionSteps {
         awaitCheck();
         for (Log log : logs.stream().filter(Log::hasSameLayout).toList()) {
             if (comparison.exempts(
-                            Exemption.RETENTION_WITHOUT_CLEANER,
-                            List.of("compact,delete", "delete,compact")
-                                    .contains(log.configs().text("cleanup.policy")))
-                    || comparison.exempts(
-                            Exemption.RECORDS_WITHOUT_TIMESTAMPS, log.hasUntimedRecords())) {
+                    Exemption.RETENTION_WITHOUT_CLEANER,
+                    List.of("compact,delete", "delete,compact")
+                            .contains(log.configs().text("cleanup.policy")))) {
                 continue;
             }
+            // Only the deletion of the segments before this offset is compared.
+            long until = new UntimedRecords(log).firstMixedSegment();
+            comparison.exempts(Exemption.EXPIRED_WITHOUT_TIMESTAMPS, until < log.endOffset());
             Request earliest = log.listOffsets(clusters, -2);
             comparison.compareEventually(
                     "The start of %s with %s".formatted(log, drawn.get(log.topic())),
-                    side -> side.call(earliest).findPath("offset").asText());
+                    side -> {
+                        long start = side.call(earliest).findPath("offset").asLong();
+                        return Long.toString(Math.min(start, until));
+                    });
         }
     }
 

@@ -28,6 +28,11 @@ record SettingDraw(Predicate<String> isKnown) {
     /// undone.
     private static final Pattern THREAD_COUNTS = Pattern.compile(".*threads.*|.*fetchers");
 
+    /// Not drawn for the properties file: Kafka starts with values that exceed the retention, but
+    /// then rejects every update of a log setting.
+    private static final Pattern TIERING_LIMITS =
+            Pattern.compile("log\\.(local\\.retention|remote\\.copy\\.lag)\\..*");
+
     private static final Map<String, String> MINIMAL_NODE =
             Map.of(
                     "process.roles", "broker,controller",
@@ -43,7 +48,7 @@ record SettingDraw(Predicate<String> isKnown) {
         draw(dice, Scope.NODE, 4, setting -> isOwn(setting) || isKnown.test(setting.name()))
                 .forEach((name, value) -> {
                     accepted.put(name, value);
-                    if (!kafkaAccepts(accepted)) {
+                    if (TIERING_LIMITS.matcher(name).matches() || !kafkaAccepts(accepted)) {
                         accepted.remove(name);
                     }
                 });
