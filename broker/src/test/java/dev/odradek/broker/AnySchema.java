@@ -2,6 +2,7 @@ package dev.odradek.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.Flaw;
 import dev.odradek.broker.format.ParsedSchema;
 import dev.odradek.broker.format.PayloadReader;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// Stands in for the schema formats, whose libraries are not on this module's class path. Any text
 /// is a schema, and is compatible with all others.
 public record AnySchema(String canonical) implements ParsedSchema {
+    /// The only schema that rejects payloads: none matches it, as in JSON Schema.
+    public static final String UNSATISFIABLE = "false";
+
     public static SchemaFormat format(SchemaType type) {
         return sources -> new AnySchema(sources.getLast().text());
     }
@@ -39,7 +43,11 @@ public record AnySchema(String canonical) implements ParsedSchema {
     }
 
     @Override
-    public void validate(byte[] data, int start) {}
+    public void validate(byte[] data, int start) {
+        if (canonical.equals(UNSATISFIABLE)) {
+            throw new DecodingException("The schema allows no value");
+        }
+    }
 
     /// Shows any payload as the text of the schema.
     @Override

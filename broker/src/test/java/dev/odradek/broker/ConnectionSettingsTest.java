@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.text.LogNames;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.net.RawClient;
+import dev.odradek.broker.security.tls.TestAuthority;
 import dev.odradek.wire.Api;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateDelegationTokenRequest;
@@ -21,11 +23,18 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.logging.Level;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.example.UserAuthorizers;
+import org.example.VaultEngines;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -171,6 +180,72 @@ class ConnectionSettingsTest {
                 .with("sasl.mechanism.controller.protocol", "PLAIN")
                 .with("listener.name.sasl_plaintext.plain.sasl.jaas.config", JAAS)
                 .with("listener.name.controller.plain.sasl.jaas.config", JAAS);
+    }
+
+    /// Node 1 leads the metadata topic, so broker 2 needs a connection to read it.
+    @Test
+    void readsRemoteLogMetadataThroughNamedListener(@TempDir Path store, @TempDir Path second)
+            throws Exception {
+        tiered(node, store).format().start();
+        node.awaitImage(image -> image.topics().topic(InternalTopics.REMOTE_LOG_METADATA) != null);
+        Predicate<String> isRead = line -> line.contains("__remote_log_metadata_client_2_consumer");
+
+        try (var log = new CapturedLog(LogNames.REQUESTS, Level.FINE);
+                var broker = tiered(node.secondBroker(second), store)) {
+            broker.with("listeners", "PLAINTEXT://127.0.0.1:0,CLIENTS://127.0.0.1:0")
+                    .with("remote.log.metadata.manager.listener.name", "CLIENTS")
+                    .format()
+                    .start();
+            node.createTopic("t", 2, Map.of("remote.storage.enable", "true"));
+            RunningCluster.await(
+                    "the metadata is read", () -> log.lines().stream().anyMatch(isRead));
+
+            assertThat(log.lines())
+                    .filteredOn(isRead)
+                    .allMatch(line -> line.contains("\"listener\":\"CLIENTS\""));
+        }
+    }
+
+    private static RunningNode tiered(RunningNode node, Path store) {
+        return node.with("remote.log.storage.system.enable", "true")
+                .with("rsm.config.storage.root", store.toString())
+                .with("rlmm.config.remote.log.metadata.topic.num.partitions", "1")
+                .with(
+                        "listener.security.protocol.map",
+                        "PLAINTEXT:PLAINTEXT,CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT");
+    }
+
+    /// The client trusts only the certificate that the factory loads, not that of the keystore.
+    @Test
+    void servesTlsWithCustomEngines(@TempDir Path keys) throws Exception {
+        var authority = new TestAuthority("CN=Vault");
+        node.with(
+                        "ssl.keystore.location",
+                        writeKey(new TestAuthority("CN=Other"), keys.resolve("other.pem")))
+                .with(VaultEngines.FILE, writeKey(authority, keys.resolve("vault.pem")))
+                .with(
+                        "listener.security.protocol.map",
+                        "PLAINTEXT:PLAINTEXT,CLIENTS:SASL_SSL,CONTROLLER:PLAINTEXT");
+        start("ssl.keystore.type=PEM ssl.engine.factory.class=" + VaultEngines.class.getName());
+
+        try (var client = new RawClient(trusting(authority), node.port("CLIENTS"))) {
+            authenticate(client);
+        }
+    }
+
+    private static String writeKey(TestAuthority authority, Path file) throws IOException {
+        TestAuthority.Issued issued = authority.issue("CN=node");
+        return Files.writeString(file, issued.keyPem() + issued.certificatePem()).toString();
+    }
+
+    private static SocketFactory trusting(TestAuthority authority) throws Exception {
+        KeyStore issuers = TestAuthority.keyStore(List.of(), "");
+        issuers.setCertificateEntry("authority", authority.certificate());
+        var trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(issuers);
+        var context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context.getSocketFactory();
     }
 
     @Test

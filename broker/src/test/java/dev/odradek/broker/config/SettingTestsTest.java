@@ -22,23 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Checks that each setting with an effect has a test that fails if its value is ignored.
 class SettingTestsTest {
-    /// The settings that have no such test yet. Remove entries; never add one.
-    private static final List<String> UNTESTED =
-            List.of(
-                    "group:streams.assignor.name",
-                    "odradek.registry.validate.payloads",
-                    "odradek.repair.give.up",
-                    "remote.log.manager.follower.thread.pool.size",
-                    "remote.log.metadata.manager.listener.name",
-                    "remote.log.reader.max.pending.tasks",
-                    "sasl.kerberos.kinit.cmd",
-                    "sasl.kerberos.min.time.before.relogin",
-                    "sasl.kerberos.ticket.renew.jitter",
-                    "sasl.kerberos.ticket.renew.window.factor",
-                    "sasl.login.connect.timeout.ms",
-                    "sasl.login.read.timeout.ms",
-                    "ssl.engine.factory.class");
-
     @Test
     void everySettingWithAnEffectHasOneTest() throws IOException {
         List<String> effective =
@@ -47,7 +30,7 @@ class SettingTestsTest {
                         .map(SettingTests::keyOf)
                         .toList();
 
-        assertThat(Stream.concat(rows().stream().map(Row::key), UNTESTED.stream()))
+        assertThat(rows().stream().map(Row::key))
                 .as("the settings in %s", SettingTests.TABLE)
                 .containsExactlyInAnyOrderElementsOf(effective);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.sim.DiskCall;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AlterReplicaLogDirsRequest;
 import dev.odradek.wire.message.AlterReplicaLogDirsRequest.AlterReplicaLogDir;
 import dev.odradek.wire.message.AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic;
@@ -13,6 +14,7 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteRecordsRequest;
 import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsPartition;
 import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsTopic;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -155,6 +157,22 @@ class DiskSettingsTest extends SettingsFixture {
         LongSupplier again = countDiskCalls(DiskCall.READ, SEGMENT.toString());
         await(() -> again.getAsLong() > 0);
         assertAbout(nowMs() - startMs, 60_000);
+    }
+
+    @Test
+    void removesDamagedOffsetsOnlyOnceTheyAreGivenUp() throws IOException {
+        start(
+                "log.initial.task.delay.ms=0 odradek.scrub.interval.ms=1000 odradek.scrub.bytes.per.second=1000000");
+        write(3, 1_000);
+        await(this::isFlushed);
+        disk().flipBit(SEGMENT, 8 * 1_500);
+        run(120_000);
+        assertError(fetch(fetchRequest(TOPIC, 1)).errorCode(), ErrorCode.KAFKA_STORAGE_ERROR);
+
+        alter(ConfigResource.ALL_BROKERS, "odradek.repair.give.up", topicId() + ":0:1-1");
+        run(120_000);
+
+        assertThat(offsets()).containsExactly(0L, 2L);
     }
 
     @ParameterizedTest

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.example.StandbyAssignor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -264,6 +265,24 @@ class GroupSettingsTest extends SettingsFixture {
         assertThat(members)
                 .filteredOn(member -> hasAny(member.streamsBeat().standbyTasks()))
                 .hasSize(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false", "group:streams.assignor.name=standby, true"})
+    void usesTaskAssignorThatGroupNames(String settings, boolean isStandby) {
+        startCoordinator(
+                "group.streams.assignors=sticky,"
+                        + StandbyAssignor.class.getName()
+                        + " "
+                        + settings);
+        ScriptedMember member = member(Protocol.STREAMS, "a");
+        member.beat();
+        run(5_000);
+
+        var response = member.streamsBeat();
+
+        assertThat(hasAny(response.standbyTasks())).isEqualTo(isStandby);
+        assertThat(hasAny(response.activeTasks())).isEqualTo(!isStandby);
     }
 
     private static boolean hasAny(@Nullable List<?> tasks) {

@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.AnySchema;
 import dev.odradek.broker.config.ForeignRegistry;
 import dev.odradek.broker.coordinator.CoordinatorType;
 import dev.odradek.broker.registry.rest.Permissions;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Shows what the settings of the schema registry do.
@@ -80,5 +82,20 @@ class RegistrySettingsTest extends SettingsFixture {
     void rejectsRecordWithoutSchemaId(String settings) {
         start(LISTENER + settings);
         assertError(produce(batch("key", new byte[] {9})).errorCode(), ErrorCode.INVALID_RECORD);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t, INVALID_RECORD", "other, NONE"})
+    void validatesPayloadsOfMatchingTopics(String topics, ErrorCode expected) {
+        start(
+                LISTENER
+                        + "odradek.registry.validate.values=t odradek.registry.validate.payloads="
+                        + topics);
+        String schema = "{\"schema\":\"%s\"}".formatted(AnySchema.UNSATISFIABLE);
+        assertThat(request("POST", "/subjects/t-value/versions", schema).status()).isEqualTo(200);
+        // The magic byte, schema ID 1, and the payload.
+        byte[] value = {0, 0, 0, 0, 1, 9};
+
+        assertError(produce(batch("key", value)).errorCode(), expected);
     }
 }

@@ -9,10 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.remote.CustomMetadata;
+import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
+import dev.odradek.wire.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -143,6 +146,34 @@ class MetadataManagerTest {
 
         assertThat(await(latest).all()).containsExactly(FINISHED);
         assertThat(cached(catalog)).containsExactly(FINISHED);
+    }
+
+    @Test
+    void listsAsManyPartitionsAtOnceAsThereAreThreads() throws Exception {
+        var listings = new Semaphore(0);
+        var released = new CompletableFuture<String>();
+        managers.script =
+                call -> {
+                    if (!call.equals("list")) {
+                        return "";
+                    }
+                    listings.release();
+                    return released.join();
+                };
+        SegmentCatalog catalog =
+                managers.catalog(Map.of("remote.log.manager.follower.thread.pool.size", "5"));
+        catalog.start(_ -> {});
+
+        try {
+            for (int index = 0; index < 5; index++) {
+                var partition =
+                        new PartitionId(PARTITION.topicId(), new TopicPartition("orders", index));
+                catalog.assign(Set.of(), Set.of(partition));
+            }
+            assertThat(listings.tryAcquire(5, 1, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            released.complete("");
+        }
     }
 
     @Test

@@ -67,8 +67,11 @@ final class ScriptedManagers implements AutoCloseable {
 
     /// Returns a catalog that shares its segments with the others of this fixture.
     SegmentCatalog catalog(long refreshMs) {
-        BrokerConfig config =
-                config(Map.of("remote.log.manager.task.interval.ms", Long.toString(refreshMs)));
+        return catalog(Map.of("remote.log.manager.task.interval.ms", Long.toString(refreshMs)));
+    }
+
+    SegmentCatalog catalog(Map<String, String> settings) {
+        BrokerConfig config = config(settings);
         SegmentCatalog catalog =
                 plugins.segmentCatalog(locate(UserManagers.Catalog.class), context(), () -> config);
         closeActions.add(catalog::close);

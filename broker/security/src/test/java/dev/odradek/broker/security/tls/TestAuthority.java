@@ -275,7 +275,7 @@ public final class TestAuthority {
     }
 
     /// Encodes a DER element: tag, length and content.
-    static byte[] der(int tag, byte[]... parts) {
+    public static byte[] der(int tag, byte[]... parts) {
         var content = new ByteArrayOutputStream();
         var out = new ByteArrayOutputStream();
         try {

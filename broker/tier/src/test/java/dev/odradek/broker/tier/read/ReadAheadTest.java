@@ -6,6 +6,7 @@ import dev.odradek.broker.tier.read.TestConsumer.Result;
 import dev.odradek.log.PooledRecords;
 import java.util.ArrayList;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +105,28 @@ class ReadAheadTest extends TieredBrokerFixture {
     @Tag("long")
     void aThousandPartitionsTakeTurns() {
         manyPartitionsTakeTurnsWithinThePool(1000, 1);
+    }
+
+    @Test
+    void readsBeyondThePendingLimitWaitForTheirTurn() {
+        restartWith("remote.log.reader.max.pending.tasks", 4);
+        var submitted = new AtomicInteger();
+        broker.latencyMs =
+                () -> {
+                    submitted.incrementAndGet();
+                    return 1_000;
+                };
+        TestConsumer consumer = broker.consumer();
+        for (int i = 0; i < 30; i++) {
+            broker.tiered(i, segment(0, 1, 100));
+            consumer.seek(i, 0);
+        }
+
+        // The fetch expires before any read completes.
+        assertThat(consumer.fetch().sizeBytes()).isZero();
+
+        assertThat(submitted).as("reads on ten threads and in their queue").hasValueBetween(11, 14);
+        consumer.readTo(1);
     }
 
     @Test

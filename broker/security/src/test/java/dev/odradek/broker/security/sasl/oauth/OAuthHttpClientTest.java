@@ -19,6 +19,8 @@ import dev.odradek.sim.SimTasks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -35,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests redirects and TLS in requests to an OAuth provider.
+/// Tests redirects, timeouts and TLS in requests to an OAuth provider.
 class OAuthHttpClientTest {
     private static final String PASSWORD = "secret";
     private static final Map<String, String> CREDENTIALS = Map.of("Authorization", "Basic abc");
@@ -160,6 +162,21 @@ class OAuthHttpClientTest {
                 .hasMessageContaining("same scheme");
         assertThatThrownBy(resource(https() + "/302?" + plain + "/echo")::get)
                 .hasMessageContaining("same scheme");
+    }
+
+    @Test
+    void waitsForSilentProviderWithConfiguredTimeouts() throws Exception {
+        settings.put("sasl.login.connect.timeout.ms", "70000");
+        settings.put("sasl.login.read.timeout.ms", "7");
+
+        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var sockets = new TimeoutRecorder()) {
+            assertThatThrownBy(resource("https://127.0.0.1:" + silent.getLocalPort())::get)
+                    .isInstanceOf(SocketTimeoutException.class);
+
+            assertThat(sockets.connectTimeoutsMs).containsExactly(70_000);
+            assertThat(sockets.readTimeoutsMs).containsExactly(7);
+        }
     }
 
     @Test
