@@ -68,7 +68,9 @@ public final class ExternalTlsSocketFactory extends SSLSocketFactory {
 
     private Socket restrict(Socket socket) {
         var tls = (SSLSocket) socket;
-        tls.setEnabledProtocols(protocols.toArray(String[]::new));
+        if (!protocols.isEmpty()) {
+            tls.setEnabledProtocols(protocols.toArray(String[]::new));
+        }
         if (!cipherSuites.isEmpty()) {
             tls.setEnabledCipherSuites(cipherSuites.toArray(String[]::new));
         }

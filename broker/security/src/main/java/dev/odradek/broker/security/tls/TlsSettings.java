@@ -121,12 +121,10 @@ public record TlsSettings(BrokerConfig config, String listener) {
         return algorithm.isBlank() ? null : algorithm;
     }
 
-    /// Returns the enabled TLS versions by their JDK names. Never empty.
+    /// Returns the enabled TLS versions by their JDK names, or an empty list for the engine's
+    /// defaults.
     public List<String> protocols() {
-        List<String> enabled = get(SslSettings.SSL_ENABLED_PROTOCOLS);
-        return enabled.isEmpty()
-                ? List.of(context().getDefaultSSLParameters().getProtocols())
-                : enabled;
+        return get(SslSettings.SSL_ENABLED_PROTOCOLS);
     }
 
     /// Returns the enabled cipher suites by their JDK names, or an empty list for the engine's

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests redirects, timeouts and TLS in requests to an OAuth provider.
 class OAuthHttpClientTest {
@@ -230,6 +231,16 @@ class OAuthHttpClientTest {
         options.put("ssl.cipher.suites", suite);
 
         assertThat(resource(https() + "/echo").get()).isEqualTo("CN=node TLSv1.2 " + suite);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void usesDefaultVersionsOfProtocolIfNoneAreListed(String protocol) throws Exception {
+        trustInline(authority);
+        options.put("ssl.enabled.protocols", "");
+        options.put("ssl.protocol", protocol);
+
+        assertThat(resource(https() + "/echo").get()).startsWith("anonymous " + protocol);
     }
 
     @Test
