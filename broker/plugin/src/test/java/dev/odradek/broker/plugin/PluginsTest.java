@@ -219,6 +219,8 @@ class PluginsTest {
                                 "listener.name.plaintext.word.sasl.jaas.config",
                                 UserMechanism.Module.class.getName() + " required;"));
         plugins.addSecurityProviders(config);
+        // Checked before the login, in which Kafka's classes install the providers too.
+        assertThat(Security.getProviders("SaslServerFactory.WORD")).hasSize(1);
         CustomSasl sasl = plugins.sasl(config);
         ServerExchange server = sasl.server("PLAINTEXT", "WORD").begin();
         ClientMechanism.Exchange client = sasl.client("PLAINTEXT", "WORD").begin("localhost");

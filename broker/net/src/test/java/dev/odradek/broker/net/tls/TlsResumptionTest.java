@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.security.tls.TestAuthority;
 import java.security.KeyStore;
-import java.security.Provider;
-import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -111,31 +109,12 @@ class TlsResumptionTest {
                         }
                     }
                 };
-        var provider = new TrustProvider(trust);
-        Security.addProvider(provider);
-        settings.put("ssl.trustmanager.algorithm", provider.getName());
-        try (var server = new TlsTestServer(settings)) {
+        settings.put("ssl.trustmanager.algorithm", "Revoking");
+        try (var _ = new TestProvider("TrustManagerFactory", "Revoking", () -> new Factory(trust));
+                var server = new TlsTestServer(settings)) {
             assertThat(alice.isServed(server.port())).isTrue();
-
             isRevoked.set(true);
-
             assertThat(alice.isServed(server.port())).isFalse();
-        } finally {
-            Security.removeProvider(provider.getName());
-        }
-    }
-
-    /// A provider of a single trust manager, whose algorithm name is the provider's name.
-    private static final class TrustProvider extends Provider {
-        TrustProvider(TrustManager trust) {
-            super("Revoking", "1", "for tests");
-            putService(
-                    new Service(this, "TrustManagerFactory", getName(), "", null, null) {
-                        @Override
-                        public Object newInstance(Object parameter) {
-                            return new Factory(trust);
-                        }
-                    });
         }
     }
 

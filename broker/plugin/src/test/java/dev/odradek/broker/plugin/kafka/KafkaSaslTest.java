@@ -3,23 +3,32 @@ package dev.odradek.broker.plugin.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.base.disk.RealDisk;
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.peer.PeerAuthenticator;
+import dev.odradek.broker.security.sasl.Sasl;
 import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.mechanism.CompletedSaslServer;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.oauth.BearerToken;
 import dev.odradek.broker.security.sasl.scram.OldScramClient;
+import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ScramMechanism;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Principal;
 import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 import org.example.CustomTokens;
 import org.example.UserLogins;
+import org.example.VaultCredentials;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -172,6 +181,58 @@ class KafkaSaslTest {
                     .startsWith("n,,\1auth=Bearer ey")
                     .endsWith(".\1zone=east\1\1");
         }
+    }
+
+    @Test
+    void sendsPasswordFromCustomClientHandler() {
+        Map<String, String> settings =
+                Map.of(
+                        "sasl.client.callback.handler.class",
+                        VaultCredentials.class.getName(),
+                        LISTENER_PREFIX + "plain.sasl.jaas.config",
+                        "org.apache.kafka.common.security.plain.PlainLoginModule required username=node password=other;");
+
+        assertThat(firstMessageOfNode("PLAIN", settings)).isEqualTo("\0node\0vault-password");
+    }
+
+    @Test
+    void sendsTokenFromCustomLoginHandler() {
+        Map<String, String> settings =
+                Map.of(
+                        SaslNode.OAUTH_PREFIX + "sasl.login.callback.handler.class",
+                        VaultCredentials.class.getName(),
+                        SaslNode.OAUTH_PREFIX + "sasl.jaas.config",
+                        SaslNode.OAUTH_PACKAGE + "OAuthBearerLoginModule required;");
+
+        assertThat(firstMessageOfNode("OAUTHBEARER", settings)).contains("auth=Bearer vault-token");
+    }
+
+    /// Lets the node choose between its built-in mechanism and Kafka's classes.
+    private static String firstMessageOfNode(String mechanism, Map<String, String> settings) {
+        var clock = new SimClock();
+        var tasks = new SimTasks(clock, new Random(1));
+        var step = new CompletableFuture<PeerAuthenticator.Step>();
+        try (KafkaSasl custom = sasl(settings);
+                var node =
+                        new Sasl(
+                                SaslNode.config(settings),
+                                new RealDisk(),
+                                clock,
+                                tasks,
+                                () -> 1,
+                                new Random(1),
+                                "cluster",
+                                () -> ClusterImage.EMPTY,
+                                custom,
+                                _ -> null,
+                                _ -> {})) {
+            node.login(SaslNode.LISTENER, mechanism)
+                    .begin(new PeerAddress("localhost", 9092))
+                    .next(new byte[0], step::complete);
+            tasks.runDue();
+        }
+        return new String(
+                ((PeerAuthenticator.Step.Send) step.resultNow()).token(), StandardCharsets.UTF_8);
     }
 
     @Test

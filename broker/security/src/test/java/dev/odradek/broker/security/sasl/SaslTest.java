@@ -136,6 +136,16 @@ class SaslTest {
     }
 
     @Test
+    void namesKerberosClientByConfiguredRule() {
+        settings.put(LISTENER_PREFIX + "gssapi.sasl.login.class", "com.example.Login");
+        settings.put(LISTENER_PREFIX + "gssapi.sasl.jaas.config", KERBEROS + " required;");
+        settings.put("sasl.kerberos.principal.to.local.rules", "RULE:[1:$1-of-$0](.*)s/HOME/here/");
+
+        assertThat(user(saslServer("GSSAPI", "alice@HOME")))
+                .isEqualTo(new Principal("User", "alice-of-here"));
+    }
+
+    @Test
     void principalBuilderReceivesFullNameRegardlessOfRules() {
         settings.put(LISTENER_PREFIX + "gssapi.sasl.login.class", "com.example.Login");
         settings.put(LISTENER_PREFIX + "gssapi.sasl.jaas.config", KERBEROS + " required;");
