@@ -204,8 +204,11 @@ class CoordinatorSettingsTest extends SettingsFixture {
     }
 
     /// The previous transaction cannot end, because one of its partitions has no running leader.
-    @Test
-    void retriesConcurrentTransactionWithBackoff() {
+    /// Node 1 is the coordinator, and holds its own request until the time limit. On another node,
+    /// the backoff doubles from 1 ms, and the first retry after the time limit is the last.
+    @ParameterizedTest
+    @CsvSource({"1, 2500", "3, 4047"})
+    void retriesConcurrentTransactionWithBackoff(int leader, long expectedMs) {
         ClusterSetup setup =
                 setup(
                         1,
@@ -216,7 +219,7 @@ class CoordinatorSettingsTest extends SettingsFixture {
         var producer = initProducer(60_000);
         startSpare(2);
         startSpare(3);
-        createTopic(TOPIC, 1, 3);
+        createTopic(TOPIC, 1, leader);
         createTopic("other", 1, 2);
         ProduceRequest first = transactional(producer.producerId(), producer.producerEpoch());
         first.topicData().getFirst().name("other");
@@ -243,8 +246,7 @@ class CoordinatorSettingsTest extends SettingsFixture {
                                                 .errorCode())
                                 .isNotZero());
 
-        // The backoff doubles from 1 ms. The first retry after the time limit is the last.
-        assertAbout(waitedMs, 2_047 + 2_000);
+        assertAbout(waitedMs, expectedMs);
     }
 
     /// Kafka 3 accepts such a size for a topic, so an old properties file may have it.

@@ -32,7 +32,6 @@ public final class TransactionVerifier {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.request.TransactionVerifier");
     private static final VerificationStart NOT_NEEDED = new VerificationStart.NotNeeded();
-    private static final long NANOS_PER_MS = 1_000_000;
 
     /// The first retry is quick because most transactions complete within a few milliseconds.
     private static final long INITIAL_BACKOFF_MS = 1;
@@ -83,19 +82,21 @@ public final class TransactionVerifier {
                                 now.get(
                                         TransactionSettings
                                                 .ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MS)),
-                        clock.nanoTime() + retryTimeoutMs * NANOS_PER_MS)
+                        clock.monotonicMs() + retryTimeoutMs)
                 .begin();
     }
 
-    /// The verification of one request. CONCURRENT_TRANSACTIONS is retried until `untilNanos`, and
-    /// then returned to the client.
+    /// The verification of one request. CONCURRENT_TRANSACTIONS is retried until `untilMs`, and
+    /// then returned to the client. A local coordinator holds the request for the same time,
+    /// counted in whole milliseconds. A finer deadline could outlast that wait, and start a second
+    /// one.
     private final class Verification {
         private final ClientTransaction transaction;
         private final Map<Partition, Integer> firstSequences;
         private final TaskQueue loop;
         private final Consumer<Map<Partition, VerificationStart>> onVerified;
         private final ExponentialBackoff backoff;
-        private final long untilNanos;
+        private final long untilMs;
 
         Verification(
                 ClientTransaction transaction,
@@ -103,13 +104,13 @@ public final class TransactionVerifier {
                 TaskQueue loop,
                 Consumer<Map<Partition, VerificationStart>> onVerified,
                 ExponentialBackoff backoff,
-                long untilNanos) {
+                long untilMs) {
             this.transaction = transaction;
             this.firstSequences = firstSequences;
             this.loop = loop;
             this.onVerified = onVerified;
             this.backoff = backoff;
-            this.untilNanos = untilNanos;
+            this.untilMs = untilMs;
         }
 
         void begin() {
@@ -149,7 +150,7 @@ public final class TransactionVerifier {
             // request.
             if (transaction.brokerAddsPartitions()
                     && errors.containsValue(ErrorCode.CONCURRENT_TRANSACTIONS)
-                    && clock.nanoTime() - untilNanos < 0) {
+                    && clock.monotonicMs() < untilMs) {
                 loop.schedule(backoff.onFailure(), this::begin);
                 return;
             }
