@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class IgnoredSetting {
     static final List<CodeEdit> EDITS =
             List.of(
-                    lookup("broker.config.BrokerConfig", "get", "brokerValue"),
+                    lookup("broker.config.BrokerConfig", "configured", "brokerValue"),
                     lookup("broker.config.BrokerConfig", "getForListener", "brokerValue"),
                     lookup("broker.config.BrokerConfig", "getForMechanism", "brokerValue"),
                     lookup("broker.config.BrokerConfig", "withNodeId", "brokerValue"),

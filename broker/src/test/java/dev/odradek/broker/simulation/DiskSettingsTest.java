@@ -215,6 +215,13 @@ class DiskSettingsTest extends SettingsFixture {
         assertThat(moveMs("num.replica.alter.log.dirs.threads=8")).isLessThan(moveMs("") * 2 / 3);
     }
 
+    @Test
+    void movesOneReplicaAtATimeWithoutPositiveThreadCount() {
+        assertAbout(
+                moveMs("num.replica.alter.log.dirs.threads=-1"),
+                moveMs("num.replica.alter.log.dirs.threads=1"));
+    }
+
     private long moveMs(String settings) {
         launch(setup(1, 1, "log.dirs=/one,/two metadata.log.dir=/metadata " + settings));
         createTopic(TOPIC, 16, 1);

@@ -2,7 +2,6 @@ package dev.odradek.broker.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.message.Apis;
 import java.nio.file.Path;
@@ -112,18 +111,10 @@ class QuorumSettingsTest extends SettingsFixture {
     void startsElectionAfterFetchTimeout() {
         launch(setup(3, 3, "controller.quorum.fetch.timeout.ms=8000"));
         long startMs = nowMs();
-        leader().machine.process().pause();
+        activeController().machine.process().pause();
         run(12_000);
         assertThat(received(Apis.VOTE, startMs).getFirst().atMs() - startMs)
                 .isBetween(7_000L, 10_000L);
-    }
-
-    private ClusterNode leader() {
-        return cluster.state.nodes().stream()
-                .filter(node ->
-                        node.balancerStatus() instanceof BalancerStatus status && status.isActive())
-                .findFirst()
-                .orElseThrow();
     }
 
     /// Two of five voters remain, and cannot win an election.
@@ -136,7 +127,7 @@ class QuorumSettingsTest extends SettingsFixture {
 
     private int votesWithoutMajority(String settings) {
         launch(setup(5, 5, settings));
-        int leader = leader().id;
+        int leader = activeController().id;
         IntStream.range(0, 3)
                 .forEach(i -> node((leader - 1 + i) % 5 + 1).machine.process().pause());
         long startMs = nowMs();
@@ -153,7 +144,7 @@ class QuorumSettingsTest extends SettingsFixture {
 
     private long msUntilCandidacy(String settings) {
         launch(setup(5, 5, "controller.quorum.fetch.timeout.ms=30000 " + settings));
-        ClusterNode leader = leader();
+        ClusterNode leader = activeController();
         node(leader.id == 1 ? 2 : 1).machine.kill();
         leader.machine.kill();
         long startMs = nowMs();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.odradek.broker.coordinator.CoordinatorType;
+import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.PartitionRegistration;
@@ -165,6 +166,14 @@ abstract class SettingsFixture {
 
     ClusterNode node(int id) {
         return cluster.node(id);
+    }
+
+    ClusterNode activeController() {
+        return cluster.state.nodes().stream()
+                .filter(node ->
+                        node.balancerStatus() instanceof BalancerStatus status && status.isActive())
+                .findFirst()
+                .orElseThrow();
     }
 
     SimDisk disk() {

@@ -18,10 +18,6 @@ final class DirectoryMaintenance {
     // The delay before the file system is watched for write errors. Startup has more urgent work.
     private static final long WATCH_DELAY_MS = 1_000;
 
-    // Replaces an interval of 0 or less. Kafka runs such a task only once, so a file with such a
-    // value must not make the task run without pause.
-    private static final long FALLBACK_INTERVAL_MS = 1_000;
-
     private final LogDirectory directory;
     private final Collection<PartitionLog> logs;
     private final LogCheckpoints checkpoints;
@@ -68,7 +64,7 @@ final class DirectoryMaintenance {
 
     /// Runs `task` with `intervalMs` between the end of one run and the start of the next.
     ///
-    /// @param intervalMs `Long.MAX_VALUE` disables the task
+    /// @param intervalMs positive; `Long.MAX_VALUE` disables the task
     private void repeat(long initialDelayMs, long intervalMs, Runnable task) {
         if (intervalMs != Long.MAX_VALUE) {
             Runnable repeating =
@@ -76,10 +72,7 @@ final class DirectoryMaintenance {
                         try {
                             task.run();
                         } finally {
-                            repeat(
-                                    intervalMs > 0 ? intervalMs : FALLBACK_INTERVAL_MS,
-                                    intervalMs,
-                                    task);
+                            repeat(intervalMs, intervalMs, task);
                         }
                     };
             directory.io().schedule(Math.max(1, initialDelayMs), repeating);

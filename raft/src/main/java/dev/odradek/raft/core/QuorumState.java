@@ -401,7 +401,7 @@ final class QuorumState {
     }
 
     private long randomElectionTimeoutMs() {
-        int timeoutMs = Math.max(1, config.electionTimeoutMs());
+        int timeoutMs = config.electionTimeoutMs();
         return timeoutMs + (long) random.nextInt(timeoutMs);
     }
 

@@ -277,12 +277,19 @@ public final class BrokerConfig {
         return config;
     }
 
-    /// Returns the value of a broker setting; null only if the setting's type is nullable.
+    /// Returns the [applied][Setting#applied] value of a broker setting; null only if the setting's
+    /// type is nullable.
+    public <T extends @Nullable Object> T get(Setting<T> setting) {
+        return setting.applied(configured(setting));
+    }
+
+    /// Like [#get], but never returns a substitute. Use it to validate, describe or inherit a
+    /// value.
     @SuppressWarnings({
         "unchecked",
         "NullAway"
     }) // parsed() stores only values returned by this setting's parse()
-    public <T extends @Nullable Object> T get(Setting<T> setting) {
+    public <T extends @Nullable Object> T configured(Setting<T> setting) {
         Object value = values.get(setting.name());
         return value == null ? setting.defaultValue() : (T) value;
     }
@@ -293,7 +300,7 @@ public final class BrokerConfig {
     /// @param listener the listener name, case-insensitive
     public <T extends @Nullable Object> T getForListener(String listener, Setting<T> setting) {
         String text = effective.get(ofListener(listener, setting));
-        return text == null ? get(setting) : setting.parse(text);
+        return text == null ? get(setting) : setting.applied(setting.parse(text));
     }
 
     /// Returns whether the listener uses a custom `principal.builder.class`.
@@ -310,7 +317,7 @@ public final class BrokerConfig {
     public <T extends @Nullable Object> @Nullable T getForMechanism(
             String listener, String mechanism, Setting<T> setting) {
         String text = effective.get(ofMechanism(listener, mechanism, setting));
-        return text == null ? null : setting.parse(text);
+        return text == null ? null : setting.applied(setting.parse(text));
     }
 
     /// Returns whether the setting is overridden for the listener.

@@ -148,9 +148,9 @@ final class CrossChecks {
     }
 
     private void replication() {
-        int waitMs = config.get(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS);
-        int socketMs = config.get(ReplicationSettings.REPLICA_SOCKET_TIMEOUT_MS);
-        long lagMs = config.get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS);
+        int waitMs = config.configured(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS);
+        int socketMs = config.configured(ReplicationSettings.REPLICA_SOCKET_TIMEOUT_MS);
+        long lagMs = config.configured(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS);
         require(
                 waitMs <= socketMs,
                 ReplicationSettings.REPLICA_SOCKET_TIMEOUT_MS,

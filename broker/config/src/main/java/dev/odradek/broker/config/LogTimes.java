@@ -35,10 +35,4 @@ final class LogTimes {
                                         config.get(LogSettings.LOG_RETENTION_HOURS));
         return Math.max(result, -1);
     }
-
-    /// Returns the maximum time in ms that a record may remain unflushed.
-    static long flushMs(BrokerConfig config) {
-        Long ms = config.get(LogSettings.LOG_FLUSH_INTERVAL_MS);
-        return ms != null ? ms : config.get(LogSettings.LOG_FLUSH_SCHEDULER_INTERVAL_MS);
-    }
 }

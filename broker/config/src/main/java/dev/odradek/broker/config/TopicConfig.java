@@ -81,7 +81,7 @@ public final class TopicConfig {
     private static @Nullable Object fromBroker(BrokerConfig broker, Setting<?> setting) {
         for (Synonym synonym : setting.synonyms()) {
             Setting<?> brokerSetting = Settings.find(Scope.BROKER, synonym.name());
-            Object value = brokerSetting == null ? null : broker.get(brokerSetting);
+            Object value = brokerSetting == null ? null : broker.configured(brokerSetting);
             if (value != null) {
                 return synonym.factor() == 1
                         ? value

@@ -24,6 +24,13 @@ final class ValueWarnings {
                     if (setting.type() == SettingType.LIST && hasRepeatedEntry(setting, text)) {
                         warnings.add("Ignoring duplicate entries in " + name + "=" + text);
                     }
+                    if (setting.whenNotPositive() != null
+                            && setting.tryParse(text) instanceof Number number
+                            && number.doubleValue() <= 0) {
+                        warnings.add(
+                                "Using %s instead of %s=%s because the value must be positive"
+                                        .formatted(setting.whenNotPositive(), name, number));
+                    }
                     if (DynamicUpdateChecks.CONNECTIONS.contains(setting)
                             && isZero(setting.tryParse(text))) {
                         warnings.add("No client can connect because " + name + "=0");

@@ -147,6 +147,7 @@ class BrokerConfigAgreesWithKafkaTest {
                 COMBINED + "log.cleaner.threads=128",
                 COMBINED + "replica.fetch.wait.max.ms=40000",
                 COMBINED + "replica.socket.timeout.ms=100",
+                COMBINED + "replica.socket.timeout.ms=0",
                 COMBINED + "queued.max.request.bytes=5",
                 COMBINED + "max.connections.per.ip=0",
                 COMBINED + "max.connections.per.ip.overrides=h",

@@ -3,8 +3,12 @@ package dev.odradek.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.broker.config.admin.ConfigEntries;
 import dev.odradek.broker.config.file.ServerProperties;
 import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.SaslSettings;
+import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.wire.Principal;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -30,6 +34,30 @@ public class StartTest {
                 .hasMessage(
                         "Invalid value 0 for configuration num.network.threads: must be a 32-bit"
                                 + " integer, at least 1");
+    }
+
+    @Test
+    void substitutesValueThatIsNotPositiveButDescribesItAsConfigured() {
+        var setting = LogSettings.LOG_FLUSH_SCHEDULER_INTERVAL_MS;
+        BrokerConfig config = with(setting.name(), "0");
+
+        assertThat(config.get(setting)).isEqualTo(1_000);
+        assertThat(with(setting.name(), "1").get(setting)).isEqualTo(1);
+        assertThat(config.startupWarnings())
+                .containsExactly(
+                        "Using 1000 instead of log.flush.scheduler.interval.ms=0 because the value must be positive");
+        assertThat(ConfigEntries.ofBroker(config))
+                .anyMatch(
+                        entry -> entry.name().equals(setting.name()) && "0".equals(entry.value()));
+        assertThat(TopicConfig.of(config, Map.of()).get(TopicSettings.FLUSH_MS)).isZero();
+    }
+
+    @Test
+    void substitutesListenerValueThatIsNotPositive() {
+        var setting = SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS;
+
+        assertThat(with("listener.name.a." + setting, "-1").getForListener("a", setting))
+                .isEqualTo(1_000);
     }
 
     @Test

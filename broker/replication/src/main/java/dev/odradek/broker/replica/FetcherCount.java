@@ -26,7 +26,7 @@ public record FetcherCount(int perLeaderMin, int shared) {
             return fixed(config.get(ReplicationSettings.NUM_REPLICA_FETCHERS));
         }
         int responseBytes = responseBytesMax(threads, directMemoryBytes);
-        long responses = directMemoryBytes / Math.max(1, responseBytes);
+        long responses = directMemoryBytes / responseBytes;
         // Among similar brokers, a leader serves as many sessions as a follower opens.
         int sessions = config.get(NetworkSettings.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS);
         int affordable = (int) Math.min(responses, sessions) / RESOURCE_DIVISOR;

@@ -82,7 +82,7 @@ public final class ConfigEntries {
                 setting.synonyms().isEmpty()
                         ? null
                         : Settings.find(Scope.BROKER, setting.synonyms().getFirst().name());
-        return brokerSynonym == null ? setting.defaultValue() : broker.get(brokerSynonym);
+        return brokerSynonym == null ? setting.defaultValue() : broker.configured(brokerSynonym);
     }
 
     /// Returns the settings of a client metrics subscription.
@@ -167,7 +167,7 @@ public final class ConfigEntries {
         Setting<?> setting = Settings.find(Scope.BROKER, name);
         return setting == null || setting.isInternal()
                 ? config.effective().get(name)
-                : shown(setting, config.get(setting));
+                : shown(setting, config.configured(setting));
     }
 
     private static boolean isScalar(String name) {

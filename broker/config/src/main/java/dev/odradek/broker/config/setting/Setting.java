@@ -20,6 +20,7 @@ public final class Setting<T extends @Nullable Object> {
     private final String noEffectReason;
     private final boolean internal;
     private final @Nullable Object whenUnreadable;
+    private final @Nullable T whenNotPositive;
     private final List<Synonym> synonyms;
     private final String doc;
 
@@ -37,6 +38,7 @@ public final class Setting<T extends @Nullable Object> {
         this.noEffectReason = draft.noEffectReason;
         this.internal = draft.internal;
         this.whenUnreadable = draft.whenUnreadable;
+        this.whenNotPositive = draft.whenNotPositive;
         this.synonyms = List.copyOf(draft.synonyms);
         this.doc = doc;
     }
@@ -142,6 +144,20 @@ public final class Setting<T extends @Nullable Object> {
         Object outside = type.parse(text);
         Object nearest = outside == null ? null : bounds.nearest(outside);
         return nearest == null ? whenUnreadable : type.parse(nearest.toString());
+    }
+
+    /// The substitute for a value of 0 or less; null if such a value is used as it is.
+    public @Nullable T whenNotPositive() {
+        return whenNotPositive;
+    }
+
+    /// Returns the value that a node uses: `configured`, or [its substitute][#whenNotPositive()].
+    public T applied(T configured) {
+        return whenNotPositive != null
+                        && configured instanceof Number number
+                        && number.doubleValue() <= 0
+                ? whenNotPositive
+                : configured;
     }
 
     /// Returns whether a value of the right type is within the bounds.

@@ -1,5 +1,6 @@
 package dev.odradek.broker.config.setting;
 
+import dev.odradek.base.check.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ public final class SettingBuilder<T extends @Nullable Object> {
     String noEffectReason = "";
     boolean internal;
     @Nullable Object whenUnreadable;
+    @Nullable T whenNotPositive;
 
     SettingBuilder(
             SettingTable table, String name, SettingType type, @Nullable Object defaultValue) {
@@ -135,6 +137,15 @@ public final class SettingBuilder<T extends @Nullable Object> {
     /// value could delete records.
     public SettingBuilder<T> whenUnreadable(Object value) {
         whenUnreadable = value;
+        return this;
+    }
+
+    /// Sets the value that a node uses instead of 0 or less, for a broker setting where such a
+    /// value is valid but would make a task spin, stall or always time out. A bound would reject
+    /// files that Kafka starts with, and a floor would change small positive values.
+    public SettingBuilder<T> whenNotPositive(T substitute) {
+        Invariant.check(scope == Scope.BROKER, "only BrokerConfig applies substitutes");
+        whenNotPositive = substitute;
         return this;
     }
 

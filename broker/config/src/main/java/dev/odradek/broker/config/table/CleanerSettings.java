@@ -55,6 +55,7 @@ public final class CleanerSettings {
     public static final Setting<Long> LOG_CLEANER_BACKOFF_MS =
             TABLE.longOf("log.cleaner.backoff.ms", 15_000)
                     .atLeast(0)
+                    .whenNotPositive(100L)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
                     .doc(

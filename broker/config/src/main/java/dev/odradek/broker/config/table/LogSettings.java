@@ -239,6 +239,7 @@ public final class LogSettings {
 
     public static final Setting<Long> LOG_FLUSH_SCHEDULER_INTERVAL_MS =
             TABLE.longOf("log.flush.scheduler.interval.ms", Long.MAX_VALUE)
+                    .whenNotPositive(1_000L)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
@@ -248,6 +249,7 @@ public final class LogSettings {
     public static final Setting<Integer> LOG_FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS =
             TABLE.intOf("log.flush.offset.checkpoint.interval.ms", 60_000)
                     .atLeast(0)
+                    .whenNotPositive(1_000)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
@@ -257,6 +259,7 @@ public final class LogSettings {
     public static final Setting<Integer> LOG_FLUSH_START_OFFSET_CHECKPOINT_INTERVAL_MS =
             TABLE.intOf("log.flush.start.offset.checkpoint.interval.ms", 60_000)
                     .atLeast(0)
+                    .whenNotPositive(1_000)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
@@ -282,6 +285,7 @@ public final class LogSettings {
     public static final Setting<@Nullable Integer> NUM_REPLICA_ALTER_LOG_DIRS_THREADS =
             TABLE.intOrNull("num.replica.alter.log.dirs.threads")
                     .high()
+                    .whenNotPositive(1)
                     .doc(
                             "The number of threads that move replicas between log directories."
                                     + " If not set, there is one per log directory.");

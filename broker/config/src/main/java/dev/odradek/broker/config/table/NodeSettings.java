@@ -41,11 +41,13 @@ public final class NodeSettings {
 
     public static final Setting<Integer> BROKER_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("broker.heartbeat.interval.ms", 2000)
+                    .whenNotPositive(100)
                     .in(Unit.MILLISECONDS)
                     .doc("How often a broker sends a heartbeat to the active controller.");
 
     public static final Setting<Integer> BROKER_SESSION_TIMEOUT_MS =
             TABLE.intOf("broker.session.timeout.ms", 9000)
+                    .whenNotPositive(9_000)
                     .in(Unit.MILLISECONDS)
                     .doc(
                             "How long a broker may go without a heartbeat before the controller"
@@ -87,6 +89,7 @@ public final class NodeSettings {
 
     public static final Setting<Integer> REQUEST_TIMEOUT_MS =
             TABLE.intOf("request.timeout.ms", 30_000)
+                    .whenNotPositive(30_000)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(

@@ -39,6 +39,7 @@ public final class QuorumSettings {
     public static final Setting<Integer> CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS =
             TABLE.intOf("controller.quorum.election.timeout.ms", 1000)
                     .atLeast(0)
+                    .whenNotPositive(1_000)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
@@ -55,6 +56,7 @@ public final class QuorumSettings {
     public static final Setting<Integer> CONTROLLER_QUORUM_FETCH_TIMEOUT_MS =
             TABLE.intOf("controller.quorum.fetch.timeout.ms", 2000)
                     .atLeast(0)
+                    .whenNotPositive(2_000)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
@@ -73,6 +75,7 @@ public final class QuorumSettings {
     public static final Setting<Integer> CONTROLLER_QUORUM_REQUEST_TIMEOUT_MS =
             TABLE.intOf("controller.quorum.request.timeout.ms", 2000)
                     .atLeast(0)
+                    .whenNotPositive(2_000)
                     .in(Unit.MILLISECONDS)
                     .doc(
                             "How long a node waits for the response to a request within the"
@@ -81,6 +84,7 @@ public final class QuorumSettings {
     public static final Setting<Integer> CONTROLLER_QUORUM_RETRY_BACKOFF_MS =
             TABLE.intOf("controller.quorum.retry.backoff.ms", 20)
                     .atLeast(0)
+                    .whenNotPositive(20)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .doc(

@@ -16,6 +16,7 @@ public final class ReplicationSettings {
 
     public static final Setting<Long> REPLICA_LAG_TIME_MAX_MS =
             TABLE.longOf("replica.lag.time.max.ms", 30_000)
+                    .whenNotPositive(30_000L)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
@@ -24,6 +25,7 @@ public final class ReplicationSettings {
 
     public static final Setting<Integer> REPLICA_SOCKET_TIMEOUT_MS =
             TABLE.intOf("replica.socket.timeout.ms", 30_000)
+                    .whenNotPositive(30_000)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
@@ -50,6 +52,7 @@ public final class ReplicationSettings {
 
     public static final Setting<Integer> REPLICA_FETCH_WAIT_MAX_MS =
             TABLE.intOf("replica.fetch.wait.max.ms", 500)
+                    .whenNotPositive(10)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
@@ -59,11 +62,13 @@ public final class ReplicationSettings {
     public static final Setting<Integer> REPLICA_FETCH_BACKOFF_MS =
             TABLE.intOf("replica.fetch.backoff.ms", 1000)
                     .atLeast(0)
+                    .whenNotPositive(20)
                     .in(Unit.MILLISECONDS)
                     .doc("How long a follower waits before it retries a failed fetch.");
 
     public static final Setting<Integer> REPLICA_FETCH_MIN_BYTES =
             TABLE.intOf("replica.fetch.min.bytes", 1)
+                    .whenNotPositive(1)
                     .in(Unit.BYTES)
                     .high()
                     .doc(
@@ -73,6 +78,7 @@ public final class ReplicationSettings {
     public static final Setting<Integer> REPLICA_FETCH_RESPONSE_MAX_BYTES =
             TABLE.intOf("replica.fetch.response.max.bytes", 10 * 1024 * 1024)
                     .atLeast(0)
+                    .whenNotPositive(1)
                     .in(Unit.BYTES)
                     .doc(
                             "The maximum amount of data that a follower requests in one fetch,"
@@ -90,6 +96,7 @@ public final class ReplicationSettings {
 
     public static final Setting<Long> REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS =
             TABLE.longOf("replica.high.watermark.checkpoint.interval.ms", 5000)
+                    .whenNotPositive(1_000L)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc("How often high watermarks are written to the checkpoint file.");

@@ -104,6 +104,7 @@ public final class SaslSettings {
 
     public static final Setting<Long> SASL_KERBEROS_MIN_TIME_BEFORE_RELOGIN =
             TABLE.longOf("sasl.kerberos.min.time.before.relogin", 60_000)
+                    .whenNotPositive(1_000L)
                     .in(Unit.MILLISECONDS)
                     .perBroker()
                     .forSaslListeners()
@@ -168,6 +169,7 @@ public final class SaslSettings {
 
     public static final Setting<Long> SASL_LOGIN_RETRY_BACKOFF_MS =
             TABLE.longOf("sasl.login.retry.backoff.ms", 100)
+                    .whenNotPositive(1L)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
@@ -212,6 +214,7 @@ public final class SaslSettings {
 
     public static final Setting<Long> SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS =
             TABLE.longOf("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000)
+                    .whenNotPositive(1_000L)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
@@ -219,6 +222,7 @@ public final class SaslSettings {
 
     public static final Setting<Long> SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MS =
             TABLE.longOf("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100)
+                    .whenNotPositive(1L)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()

@@ -33,6 +33,7 @@ class SettingsPageTest {
             A node accepts Kafka's `server.properties` and knows all of Kafka's settings, with the same types, defaults and bounds.
             It refuses to start with an invalid value, and warns about unknown settings and settings that have no effect.
             `ssl.*` and `sasl.*` settings are unused while no listener has TLS or SASL.
+            Where a value of 0 or less acts as another value, `kafka-configs.sh --describe` still shows the configured one.
 
             The update mode is Kafka's: a `read-only` setting needs a restart, and `kafka-configs.sh` can change a `per-broker`
             setting for one broker and a `cluster-wide` setting for one or all. `kafka-configs.sh --describe` lists an
@@ -128,6 +129,10 @@ class SettingsPageTest {
 
     private static String description(Setting<?> setting) {
         String text = setting.doc();
+        if (setting.whenNotPositive() instanceof Number substitute) {
+            String values = setting.tryParse("-1") == null ? "0" : "0 or less";
+            text += " A value of " + values + " acts as " + code(substitute.toString()) + ".";
+        }
         if (!setting.synonyms().isEmpty()) {
             text += " Inherits " + code(setting.synonyms().getFirst().name()) + ".";
         }

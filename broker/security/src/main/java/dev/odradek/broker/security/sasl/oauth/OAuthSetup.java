@@ -139,8 +139,7 @@ public record OAuthSetup(
     }
 
     private ExponentialBackoff backoff(Setting<Long> initialMs, Setting<Long> maxMs) {
-        return new ExponentialBackoff(
-                Math.max(get(initialMs), 1), Math.max(get(maxMs), MAX_BACKOFF_FLOOR_MS));
+        return new ExponentialBackoff(get(initialMs), Math.max(get(maxMs), MAX_BACKOFF_FLOOR_MS));
     }
 
     /// @param setting the name of the setting that holds the URL, for error messages
