@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Makes each part of each of the [RouteSamples] as large as a node with a half-full heap accepts,
 /// and repeats the request with new names. The heap may grow only by what the registry counts
 /// toward its limit, and by its cache. `-Dodradek.sizes.routes=<regex>` selects routes, of which
-/// one must fill the registry. All of them take a quarter of an hour.
+/// one must fill the registry. The default takes a few minutes, and all routes a quarter of an
+/// hour.
 @Tag("long")
 class HttpSendHeapTest {
     private static final String SELECTED =

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Estimates the memory that a response takes as objects, and once it is encoded, at a fraction of
 /// the cost of encoding it. An object that occurs twice counts twice. The content of records is
-/// excluded, because the response does not own it.
+/// excluded, because the response does not own it. A string counts only with its length, because
+/// nearly all of them belong to the request or to the node's state.
 public final class Footprint {
     private static final int REFERENCE_BYTES = 4;
     private static final int BOXED_BYTES = 16;
@@ -18,6 +19,7 @@ public final class Footprint {
 
     private final Consumer<RecordBytes> onRecords;
     private long objectBytes;
+    private long textBytes;
     private long encodedBytes;
 
     private Footprint(Consumer<RecordBytes> onRecords) {
@@ -36,6 +38,11 @@ public final class Footprint {
     }
 
     public long objectBytes() {
+        return objectBytes + textBytes;
+    }
+
+    /// Returns [#objectBytes] without the strings, for a caller that also counts [#encodedBytes].
+    public long structureBytes() {
         return objectBytes;
     }
 
@@ -56,8 +63,8 @@ public final class Footprint {
 
     public void add(@Nullable String value) {
         encodedBytes += LENGTH_BYTES;
-        if (value != null && !value.isEmpty()) {
-            objectBytes += OBJECT_BYTES + ARRAY_BYTES + value.length();
+        if (value != null) {
+            textBytes += value.length();
             encodedBytes += value.length();
         }
     }

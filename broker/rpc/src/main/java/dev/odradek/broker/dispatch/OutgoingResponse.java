@@ -131,8 +131,8 @@ public final class OutgoingResponse {
         // The footprint counts shared objects repeatedly.
         long objectBytes =
                 objects.bytes() == 0
-                        ? footprint.objectBytes()
-                        : Math.min(objects.bytes(), footprint.objectBytes());
+                        ? footprint.structureBytes()
+                        : Math.min(objects.bytes(), footprint.structureBytes());
         int capacity = (int) Math.min(HEADER_BYTES + footprint.encodedBytes(), bytesMax);
         if (!objects.tryHold(objectBytes + capacity)) {
             return capacity == bytesMax
