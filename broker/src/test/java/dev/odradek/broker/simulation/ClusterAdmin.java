@@ -246,10 +246,14 @@ final class ClusterAdmin {
 
     /// Requests a preferred leader election, once.
     void elect(String name, int index) {
+        elect(name, index, TIMEOUT_MS);
+    }
+
+    void elect(String name, int index, int timeoutMs) {
         var partition = new TopicPartition(name, index);
         durability.onPreferredElection(partition);
         onLeaderMove.accept(partition);
-        send(Apis.ELECT_LEADERS, election(name, index));
+        send(Apis.ELECT_LEADERS, election(name, index).timeoutMs(timeoutMs));
     }
 
     /// Requests an unclean leader election, once.

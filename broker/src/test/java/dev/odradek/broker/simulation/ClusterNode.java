@@ -19,7 +19,6 @@ import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.metadata.ClusterImage;
-import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.VersionRange;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BootstrapFile;
@@ -83,6 +82,7 @@ final class ClusterNode {
     // The latest process that has begun to close after its controlled shutdown.
     private @Nullable SimProcess closing;
     private long shutdownMs;
+    private long reportedFailingMs = Long.MIN_VALUE;
     private int diskReplacements;
     private @Nullable Maintenance maintenance;
     private Predicate<Throwable> isExpectedFailure = _ -> false;
@@ -461,11 +461,14 @@ final class ClusterNode {
         return machine.disk().hasHadTrouble(directory);
     }
 
-    /// Whether the balancer may take leaderships away from this broker because it seems slow.
-    boolean mayBeDemoted() {
-        String mode = "odradek.balancer.mode";
-        return config.fileValues().containsKey(mode)
-                || lastImage().configs().value(ConfigResource.ALL_BROKERS, mode) != null;
+    /// Whether a controller has reported this process as stalled or unreachable, so that its
+    /// demotion has a deadline.
+    boolean mayBeDemotedUrgently() {
+        return reportedFailingMs >= startedMs;
+    }
+
+    void onReportedFailing() {
+        reportedFailingMs = machine.clock().monotonicMs();
     }
 
     /// Returns the monotonic time at which the latest process started.

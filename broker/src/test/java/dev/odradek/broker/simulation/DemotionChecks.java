@@ -91,7 +91,7 @@ final class DemotionChecks {
         }
         ViolationException.check(states.settings().acts(), MoveChecks.OFF_MEANS_OFF, "%s", change);
         ViolationException.check(
-                after.isr().equals(before.isr())
+                after.isr().containsAll(before.isr())
                         || after.replicas().size() != before.replicas().size(),
                 MoveChecks.MOVES_KEEP_COPIES,
                 "%s",

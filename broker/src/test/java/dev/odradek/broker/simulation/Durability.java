@@ -2,6 +2,8 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.controller.balance.BalancerStatus;
+import dev.odradek.controller.balance.slow.SlownessStatus.State;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
@@ -147,6 +149,20 @@ final class Durability implements MissingRecords {
                 .ifPresent(each ->
                         each.onPreferredElectionRequested(
                                 nodes.getFirst().machine.clock().monotonicMs()));
+    }
+
+    /// Notes the brokers that a controller reports as stalled or unreachable.
+    void inspectBalancers() {
+        for (ClusterNode controller : nodes) {
+            if (controller.balancerStatus() instanceof BalancerStatus status) {
+                for (var broker : status.slowness().brokers()) {
+                    if ((broker.state() == State.STALLED || broker.state() == State.UNREACHABLE)
+                            && node(broker.id()) instanceof ClusterNode failing) {
+                        failing.onReportedFailing();
+                    }
+                }
+            }
+        }
     }
 
     /// Returns nothing until a broker has created a replica.

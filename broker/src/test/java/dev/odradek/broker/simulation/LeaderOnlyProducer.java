@@ -32,9 +32,12 @@ final class LeaderOnlyProducer {
     }
 
     void begin() {
-        topics.admin.onLeaderMove(
-                partition -> client.loop().execute(() -> write(partition, BURST_RECORDS)));
+        topics.admin.onLeaderMove(partition -> burst(partition, BURST_RECORDS));
         writeLater();
+    }
+
+    void burst(TopicPartition partition, int records) {
+        client.loop().execute(() -> write(partition, records));
     }
 
     void end() {

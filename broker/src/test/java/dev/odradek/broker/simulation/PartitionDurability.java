@@ -94,7 +94,11 @@ final class PartitionDurability {
         if (before == null || before.leaderEpoch() == now.leaderEpoch()) {
             return;
         }
-        if (!isHandover(before, now)) {
+        boolean keepsLeader =
+                now.hasLeader()
+                        && now.leader() == before.leader()
+                        && now.leaderEpoch() == before.leaderEpoch() + 1;
+        if (!keepsLeader && !isHandover(before, now)) {
             failoverEpochs.add(now.leaderEpoch());
         }
         for (int skipped = before.leaderEpoch() + 1; skipped < now.leaderEpoch(); skipped++) {
@@ -132,7 +136,7 @@ final class PartitionDurability {
                 || broker == null
                 || broker.fenced()
                 || leaderLog == null
-                || node.hasHadDiskTrouble(leaderLog.directory())
+                || (node.hasHadDiskTrouble(leaderLog.directory()) && !now.isr().contains(node.id))
                 || !now.hasLeader()
                 || uncleanEpochs.contains(now.leaderEpoch())
                 || (before.elr().contains(now.leader())
@@ -145,11 +149,10 @@ final class PartitionDurability {
             return nowMs - node.shutdownMs() < HANDOVER_MS;
         }
         // Such an election also completes a reassignment that waited for the handover.
-        if (mayHaveTimedOut(nowMs)) {
+        if (mayHaveTimedOut(nowMs) || node.mayBeDemotedUrgently()) {
             return false;
         }
-        return !now.replicas().contains(node.id)
-                || (now.isr().contains(node.id) && !node.mayBeDemoted());
+        return !now.replicas().contains(node.id) || now.isr().contains(node.id);
     }
 
     /// Whether a requested election may have stopped waiting for the leader.

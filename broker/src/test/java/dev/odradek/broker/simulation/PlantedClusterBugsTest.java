@@ -67,6 +67,16 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         PlantedBalancerBugs.IN_DRAIN),
                 cluster(Preset.IMPAIRMENTS, PlantedBalancerBugs.UNDER_IMPAIRMENTS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.ALL),
+                cluster(
+                        Preset.BALANCER,
+                        PlantedHandoverBugsTest.IN_DEMOTIONS,
+                        Trait.ACKS_ONE,
+                        Trait.CALM),
+                cluster(
+                        Preset.LOSSES,
+                        PlantedHandoverBugsTest.IN_SHUTDOWNS,
+                        Trait.ACKS_ONE,
+                        Trait.DISTURBED_SHUTDOWNS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.WITH_TWO_LOG_DIRS, Trait.TWO_LOG_DIRS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.IN_CALM_CLUSTERS, Trait.CALM));
     }

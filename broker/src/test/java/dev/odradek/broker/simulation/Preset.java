@@ -82,6 +82,7 @@ enum Preset {
             Map.ofEntries(
                     entry(Trait.FREQUENT_FAULTS, 80),
                     entry(Trait.DATA_LOSS, 35),
+                    entry(Trait.DISTURBED_SHUTDOWNS, 25),
                     entry(Trait.SHORT_TIMEOUTS, 90),
                     entry(Trait.ONE_CONTROLLER, 75),
                     entry(Trait.METADATA_DIR, 60),

@@ -18,6 +18,7 @@ final class RecoveryWorkload implements Workload {
     private final Runbooks runbooks;
     private final @Nullable LeaderOnlyProducer producer;
     private final boolean actsDuringFaults;
+    private final boolean disturbsShutdowns;
     private boolean hasLost;
 
     RecoveryWorkload(SimCluster cluster, Topics topics, Scenario scenario) {
@@ -29,6 +30,7 @@ final class RecoveryWorkload implements Workload {
         this.runbooks = new Runbooks(cluster, topics.admin, damage);
         this.producer =
                 scenario.has(Trait.ACKS_ONE) ? new LeaderOnlyProducer(cluster, topics) : null;
+        this.disturbsShutdowns = scenario.has(Trait.DISTURBED_SHUTDOWNS);
         this.actsDuringFaults = !scenario.has(Trait.CALM) && cluster.newRandom().nextBoolean();
         cluster.ledger
                 .durability()
@@ -43,6 +45,9 @@ final class RecoveryWorkload implements Workload {
         faults.begin();
         if (producer != null) {
             producer.begin();
+            if (disturbsShutdowns) {
+                new DisturbedShutdowns(cluster, topics, producer).scheduleNext();
+            }
         }
         if (actsDuringFaults) {
             runbooks.follow();

@@ -99,6 +99,7 @@ final class ReplicationLedger {
     ///
     /// @throws ViolationException if an invariant does not hold
     void inspect() {
+        durability.inspectBalancers();
         for (ClusterNode node : nodes) {
             NodeObservation seen = observations.computeIfAbsent(node, _ -> new NodeObservation());
             inspectProcess(node, seen);

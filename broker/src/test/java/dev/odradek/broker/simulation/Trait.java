@@ -34,6 +34,9 @@ enum Trait {
     FREQUENT_FAULTS(10),
     /// One more producer uses `acks=1`.
     ACKS_ONE(40),
+    /// Leaders shut down during bursts of `acks=1` records, while a reassignment removes a
+    /// follower. Needs [#ACKS_ONE].
+    DISTURBED_SHUTDOWNS(0),
     SMALL_SEGMENTS(25),
     RECORD_DELETIONS(20),
     UNCLEAN_ELECTIONS(10),

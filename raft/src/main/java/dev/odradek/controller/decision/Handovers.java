@@ -7,6 +7,9 @@ import java.util.function.BiPredicate;
 /// Delays planned leader changes until the successor has the records that the leader has
 /// acknowledged. Membership in the ISR guarantees that only for `acks=all`.
 public interface Handovers {
+    /// The longest wait of an urgent leader change.
+    long URGENT_WAIT_MS_MAX = 5_000;
+
     /// Delays nothing.
     Handovers IMMEDIATE =
             new Handovers() {
@@ -18,6 +21,12 @@ public interface Handovers {
                 @Override
                 public boolean deferElection(
                         PartitionId id, PartitionRegistration partition, Condition condition) {
+                    return false;
+                }
+
+                @Override
+                public boolean deferDemotion(
+                        PartitionId id, int leader, boolean isUrgent, Condition condition) {
                     return false;
                 }
             };
@@ -32,4 +41,11 @@ public interface Handovers {
     ///
     /// @return false if the election is left to the caller
     boolean deferElection(PartitionId id, PartitionRegistration partition, Condition condition);
+
+    /// Schedules the election of the fittest replica for the time when the leader is ready. The
+    /// caller repeats the call for as long as the leader stays.
+    ///
+    /// @param isUrgent whether the wait ends [#URGENT_WAIT_MS_MAX] after the first such call
+    /// @return false if the election is left to the caller
+    boolean deferDemotion(PartitionId id, int leader, boolean isUrgent, Condition condition);
 }

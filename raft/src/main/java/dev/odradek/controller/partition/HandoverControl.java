@@ -16,6 +16,7 @@ import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,19 +44,28 @@ import org.slf4j.LoggerFactory;
 /// `replica.lag.time.max.ms`, in which the leader removes the follower again unless it catches up.
 ///
 /// Nothing is stored. A new controller finds waiting reassignments in the metadata, and leaves
-/// deferred elections to the next leader rebalance.
+/// deferred elections and demotions to the next leader rebalance and to the balancer.
 @OwnedBy("the controller's queue")
 public final class HandoverControl implements Handovers, HeartbeatHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HandoverControl.class);
     private static final long REVIEW_INTERVAL_MS = 1_000;
     private static final long POLL_MS = 20;
     private static final int PARTITIONS_PER_HEARTBEAT = 10_000;
+    private static final long NO_DEADLINE = Long.MAX_VALUE;
 
-    private record Election(int leader, int successor, Condition condition) {
+    private record Election(int leader, int successor, boolean isUrgent, Condition condition) {
         boolean isWanted(ClusterView view, PartitionRegistration partition) {
             return partition.leader() == leader
                     && partition.preferredLeader() == successor
                     && partition.isr().contains(successor)
+                    && condition.test(view, partition);
+        }
+    }
+
+    private record Demotion(int leader, long deadlineMs, Condition condition) {
+        boolean isWanted(ClusterView view, @Nullable PartitionRegistration partition) {
+            return partition != null
+                    && partition.leader() == leader
                     && condition.test(view, partition);
         }
     }
@@ -67,6 +78,8 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
     private final Map<Integer, Boolean> cooperates = new HashMap<>();
     private final Map<PartitionId, Long> settlingUntilMs = new HashMap<>();
     private final Map<PartitionId, Election> elections = new TreeMap<>();
+    // A partition can await both, and either can become obsolete first.
+    private final Map<PartitionId, Demotion> demotions = new TreeMap<>();
     private long nextReviewMs = Long.MIN_VALUE;
 
     /// @param newest supplies the state that includes all appended records
@@ -86,6 +99,7 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
     public void activate() {
         cooperates.clear();
         elections.clear();
+        demotions.clear();
         settlingUntilMs.clear();
         ClusterView view = newest.get();
         waitingReassignments(view).forEach(id -> settle(view, id));
@@ -110,6 +124,19 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
     @Override
     public boolean deferElection(
             PartitionId id, PartitionRegistration partition, Condition condition) {
+        return defer(id, partition, false, condition);
+    }
+
+    /// Like [#deferElection], for a caller that elects at a deadline of its own.
+    boolean deferRequestedElection(PartitionId id, PartitionRegistration partition) {
+        return defer(id, partition, true, (_, _) -> true);
+    }
+
+    private boolean defer(
+            PartitionId id,
+            PartitionRegistration partition,
+            boolean isUrgent,
+            Condition condition) {
         int successor = partition.preferredLeader();
         boolean defers =
                 partition.hasLeader()
@@ -117,7 +144,31 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
                         && partition.isr().contains(successor)
                         && mustWait(id, partition.leader());
         if (defers) {
-            elections.put(id, new Election(partition.leader(), successor, condition));
+            elections.merge(
+                    id,
+                    new Election(partition.leader(), successor, isUrgent, condition),
+                    (earlier, later) ->
+                            earlier.isUrgent()
+                                            && !isUrgent
+                                            && earlier.isWanted(newest.get(), partition)
+                                    ? earlier
+                                    : later);
+        }
+        return defers;
+    }
+
+    @Override
+    public boolean deferDemotion(
+            PartitionId id, int leader, boolean isUrgent, Condition condition) {
+        long nowMs = clock.monotonicMs();
+        long deadlineMs = isUrgent ? nowMs + URGENT_WAIT_MS_MAX : NO_DEADLINE;
+        Demotion earlier = demotions.remove(id);
+        if (isUrgent && earlier != null && earlier.leader() == leader) {
+            deadlineMs = Math.min(deadlineMs, earlier.deadlineMs());
+        }
+        boolean defers = nowMs < deadlineMs && mustWait(id, leader);
+        if (defers) {
+            demotions.put(id, new Demotion(leader, deadlineMs, condition));
         }
         return defers;
     }
@@ -140,8 +191,11 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
             PartitionChange change) {
         change.handovers(IMMEDIATE);
         Election election = elections.remove(id);
+        Demotion demotion = demotions.remove(id);
         if (election != null && election.isWanted(view, partition)) {
             change.election(PartitionChange.Election.PREFERRED);
+        } else if (demotion != null && demotion.isWanted(view, partition)) {
+            change.election(PartitionChange.Election.FITTEST);
         }
     }
 
@@ -180,15 +234,26 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
             nextReviewMs = nowMs + REVIEW_INTERVAL_MS;
             queue.tryExecute(this::review);
         }
-        if (field == null || elections.isEmpty()) {
+        if (field == null || (elections.isEmpty() && demotions.isEmpty())) {
             return null;
         }
-        return HandoverTag.write(
+        return HandoverTag.write(requestsFor(request.brokerId()));
+    }
+
+    private List<HandoverTag.Request> requestsFor(int leader) {
+        var demoted =
+                demotions.entrySet().stream()
+                        .filter(each -> each.getValue().leader() == leader)
+                        .map(each ->
+                                new HandoverTag.Request(
+                                        each.getKey(),
+                                        each.getValue().deadlineMs() != NO_DEADLINE));
+        var elected =
                 elections.entrySet().stream()
-                        .filter(each -> each.getValue().leader() == request.brokerId())
-                        .map(Map.Entry::getKey)
-                        .limit(PARTITIONS_PER_HEARTBEAT)
-                        .toList());
+                        .filter(each -> each.getValue().leader() == leader)
+                        .map(each ->
+                                new HandoverTag.Request(each.getKey(), each.getValue().isUrgent()));
+        return Stream.concat(demoted, elected).limit(PARTITIONS_PER_HEARTBEAT).toList();
     }
 
     /// Drops obsolete elections, and makes the leader changes that no longer have to wait.
@@ -203,6 +268,11 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
                     var partition = view.image().topics().partition(id);
                     return partition == null || !each.getValue().isWanted(view, partition);
                 });
+        demotions
+                .entrySet()
+                .removeIf(each ->
+                        !each.getValue()
+                                .isWanted(view, view.image().topics().partition(each.getKey())));
         var waiting = waitingReassignments(view);
         waiting.addAll(elections.keySet());
         var records = new ArrayList<VersionedRecord>();

@@ -15,32 +15,45 @@ public final class HandoverTag {
     private static final int ENTRY_BYTES = 16 + Integer.BYTES;
     private static final int ENTRY_OBJECT_BYTES = 64;
 
+    /// @param isUrgent whether the leader is replaced at a deadline even if it is not ready
+    public record Request(PartitionId partition, boolean isUrgent) {}
+
     private HandoverTag() {}
 
-    static byte @Nullable [] write(List<PartitionId> partitions) {
-        if (partitions.isEmpty()) {
+    static byte @Nullable [] write(List<Request> requests) {
+        if (requests.isEmpty()) {
             return null;
         }
         var writer = new MessageWriter(Unpooled.buffer());
-        writer.writeLength(partitions.size(), true);
-        for (PartitionId partition : partitions) {
-            writer.writeUuid(partition.topicId());
-            writer.writeInt(partition.partition());
+        writer.writeLength(requests.size(), true);
+        for (Request request : requests) {
+            writer.writeUuid(request.partition().topicId());
+            writer.writeInt(request.partition().partition());
+        }
+        // The flags are optional and follow the list, where releases up to 1.1.0 stop reading.
+        if (requests.stream().anyMatch(Request::isUrgent)) {
+            requests.forEach(request -> writer.writeBoolean(request.isUrgent()));
         }
         return ByteBufUtil.getBytes(writer.buffer());
     }
 
     /// @throws dev.odradek.wire.codec.MalformedMessageException if the field is damaged
-    public static List<PartitionId> read(byte @Nullable [] field) {
+    public static List<Request> read(byte @Nullable [] field) {
         if (field == null) {
             return List.of();
         }
-        var reader = new MessageReader(Unpooled.wrappedBuffer(field));
+        var bytes = Unpooled.wrappedBuffer(field);
+        var reader = new MessageReader(bytes);
         int length = reader.readListLength(true, ENTRY_BYTES, ENTRY_OBJECT_BYTES);
         var partitions = new ArrayList<PartitionId>(length);
         while (partitions.size() < length) {
             partitions.add(new PartitionId(reader.readUuid(), reader.readInt()));
         }
-        return partitions;
+        boolean hasFlags = bytes.isReadable();
+        var requests = new ArrayList<Request>(length);
+        for (PartitionId partition : partitions) {
+            requests.add(new Request(partition, hasFlags && reader.readBoolean()));
+        }
+        return requests;
     }
 }

@@ -2,6 +2,7 @@ package dev.odradek.controller.partition;
 
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.decision.Handovers;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.ElectLeadersRequest;
@@ -18,7 +19,7 @@ import java.util.function.Function;
 /// After that the elections take place anyway, because the operator may be replacing a leader that
 /// no longer works.
 public final class RequestedElections {
-    static final long HANDOVER_MS_MAX = 5_000;
+    static final long HANDOVER_MS_MAX = Handovers.URGENT_WAIT_MS_MAX;
 
     private final PartitionControl partitions;
     private final HandoverControl handovers;
@@ -58,7 +59,7 @@ public final class RequestedElections {
                 var partition = view.image().topics().partition(id);
                 if (partition != null
                         && handovers.mayCooperate(partition.leader())
-                        && handovers.deferElection(id, partition, (_, _) -> true)) {
+                        && handovers.deferRequestedElection(id, partition)) {
                     deferred.add(id);
                 }
             }

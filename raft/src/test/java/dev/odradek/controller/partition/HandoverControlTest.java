@@ -36,6 +36,10 @@ class HandoverControlTest {
     }
 
     private List<PartitionId> heartbeat(int broker) {
+        return requests(broker).stream().map(HandoverTag.Request::partition).toList();
+    }
+
+    private List<HandoverTag.Request> requests(int broker) {
         var response = cluster.heartbeat(broker, q -> q.unknownTaggedFields(List.of(TAG)));
         return HandoverTag.read(PrivateTag.HANDOVER.find(response.unknownTaggedFields()));
     }
@@ -208,5 +212,27 @@ class HandoverControlTest {
         assertThat(partition().leader()).isEqualTo(3);
         advance(2_000);
         assertThat(partition().replicas()).containsExactly(1);
+    }
+
+    @Test
+    void onlyRequestedElectionIsUrgent() {
+        create(1, 2);
+        cluster.reassign("t", List.of(2, 1));
+        advance(TestCluster.LEADER_IMBALANCE_CHECK_MS);
+        assertThat(requests(1)).extracting(HandoverTag.Request::isUrgent).containsExactly(false);
+
+        var _ =
+                cluster.submit(
+                        Apis.ELECT_LEADERS, 2, new ElectLeadersRequest().topicPartitions(null));
+        assertThat(requests(1)).extracting(HandoverTag.Request::isUrgent).containsExactly(true);
+    }
+
+    @Test
+    void urgencyFollowsTheListThatEarlierReleasesRead() {
+        var id = new PartitionId(topicId, 7);
+        byte[] plain = HandoverTag.write(List.of(new HandoverTag.Request(id, false)));
+
+        assertThat(plain).hasSize(1 + 16 + 4);
+        assertThat(HandoverTag.write(List.of(new HandoverTag.Request(id, true)))).startsWith(plain);
     }
 }

@@ -6,10 +6,12 @@ import dev.odradek.balance.report.SlownessReport;
 import dev.odradek.balance.report.SlownessReport.StalledDirectory;
 import dev.odradek.controller.TestCluster;
 import dev.odradek.controller.balance.slow.SlownessStatus;
+import dev.odradek.controller.partition.HandoverTag;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableReplicaAssignment;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,13 @@ final class ReportingCluster {
     final TestBalancer balancer;
     final TestCluster cluster;
     final SortedSet<Integer> alive = new TreeSet<>();
+
+    /// The brokers that take part in handovers. The others behave like Kafka.
+    final SortedSet<Integer> cooperating = new TreeSet<>();
+
+    /// The handovers in the latest heartbeat response of each broker.
+    final Map<Integer, List<HandoverTag.Request>> handovers = new HashMap<>();
+
     private final Map<Integer, SlownessReport> reports = new HashMap<>();
 
     /// Starts brokers from ID 1.
@@ -98,9 +107,15 @@ final class ReportingCluster {
     }
 
     short heartbeat(int brokerId, byte[] report) {
-        var fields = List.of(PrivateTag.SLOWNESS.field(report));
-        return cluster.heartbeat(brokerId, request -> request.unknownTaggedFields(fields))
-                .errorCode();
+        var fields = new ArrayList<>(List.of(PrivateTag.SLOWNESS.field(report)));
+        if (cooperating.contains(brokerId)) {
+            fields.add(PrivateTag.HANDOVER.field(new byte[0]));
+        }
+        var response = cluster.heartbeat(brokerId, request -> request.unknownTaggedFields(fields));
+        handovers.put(
+                brokerId,
+                HandoverTag.read(PrivateTag.HANDOVER.find(response.unknownTaggedFields())));
+        return response.errorCode();
     }
 
     TopicImage topic(String name) {

@@ -17,14 +17,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// From `holding` on, appends continue, but are acknowledged only when all possible successors have
 /// them. The partition thus stays writable if the controller is unavailable. The step before keeps
-/// a follower that has already stalled from delaying any producer.
+/// a follower that has already stalled from delaying any producer. An *urgent* change skips that
+/// step, because it takes place at a deadline even if this leader is not ready.
+///
+/// A hold ends only when no reason for a leader change is left. A new leader epoch of the same
+/// leader ends none of these reasons:
+///
+/// | reason | urgent | lasts until |
+/// | --- | --- | --- |
+/// | a reassignment removes the leader | no | it no longer does, or the controller declines |
+/// | the controller plans an election | if it has a deadline | the controller declines |
+/// | the replica is withdrawn | yes | no other replica is in sync |
+/// | the broker shuts down | yes | the process exits, so it covers later leaderships too |
 @OwnedBy("the partition's lock")
 final class Handover {
     private static final int NONE = -1;
 
     private final Followers followers;
+    // Null unless this broker is the leader.
     private @Nullable PartitionRegistration registration;
     private boolean isRequested;
+    private boolean isRequestUrgent;
     private boolean isShuttingDown;
     private boolean isResigning;
     // The partition epoch in which the controller has left this leader in place, or NONE.
@@ -40,11 +53,22 @@ final class Handover {
     }
 
     /// Begins a leader epoch.
-    void begin(PartitionRegistration first) {
+    void begin(PartitionRegistration first, Leadership.Leading leading, PartitionLog records) {
+        // An only replica has no successor, and sends no proposal that the controller could
+        // decline.
+        if (registration == null || first.replicas().size() == 1) {
+            dropRequest();
+            isResigning = false;
+            cancel();
+        }
         registration = first;
-        isRequested = false;
-        isResigning = false;
-        cancel();
+        successors = first.isr();
+        holdIfUrgent(leading, records);
+    }
+
+    /// Notes that this broker is not the leader.
+    void end() {
+        registration = null;
     }
 
     void update(PartitionRegistration newer) {
@@ -52,8 +76,14 @@ final class Handover {
     }
 
     /// Notes that the controller plans an election.
-    void request() {
+    void request(boolean isUrgent) {
         isRequested = true;
+        isRequestUrgent |= isUrgent;
+    }
+
+    private void dropRequest() {
+        isRequested = false;
+        isRequestUrgent = false;
     }
 
     /// Notes that the broker is about to request a controlled shutdown.
@@ -68,8 +98,21 @@ final class Handover {
 
     /// Notes that the controller has accepted a proposal without replacing this leader.
     void onDeclined(int partitionEpoch) {
-        isRequested = false;
+        dropRequest();
         declinedEpoch = partitionEpoch;
+    }
+
+    private boolean isUrgent() {
+        return isShuttingDown || isResigning || isRequestUrgent;
+    }
+
+    /// Starts the hold of an urgent change. Unlike [#prepare], it may be called while a proposal is
+    /// pending.
+    void holdIfUrgent(Leadership.Leading leading, PartitionLog records) {
+        if (isUrgent() && !isHolding) {
+            successors = leading.maximalIsr();
+            hold(records);
+        }
     }
 
     /// Whether the controller may replace this leader in response to a proposal of `isr`.
@@ -85,7 +128,7 @@ final class Handover {
     ///
     /// @return whether `isr` may be proposed now
     boolean prepare(Leadership.Leading leading, List<Integer> isr, PartitionLog records) {
-        if (!isShuttingDown && !isResigning && !isDue(leading, isr)) {
+        if (!isUrgent() && !isDue(leading, isr)) {
             cancel();
             return true;
         }
@@ -94,11 +137,15 @@ final class Handover {
             targetOffset = records.logEndOffset();
         }
         if (!isHolding && replicatedOffset(records) >= targetOffset) {
-            // In this order, an append that does not see the flag is below the target.
-            isHolding = true;
-            targetOffset = records.logEndOffset();
+            hold(records);
         }
         return isReady(records);
+    }
+
+    private void hold(PartitionLog records) {
+        // In this order, an append that does not see the flag is below the target.
+        isHolding = true;
+        targetOffset = records.logEndOffset();
     }
 
     private void cancel() {

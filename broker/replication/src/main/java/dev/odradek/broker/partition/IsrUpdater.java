@@ -77,6 +77,9 @@ final class IsrUpdater {
         state.lock.lock();
         try {
             start.accept(state.leader.handover());
+            if (state.leadership() instanceof Leading leading) {
+                state.leader.handover().holdIfUrgent(leading, state.log());
+            }
         } finally {
             state.lock.unlock();
         }

@@ -381,8 +381,10 @@ public final class Partition {
     }
 
     /// Starts a [Handover] for an election that the controller plans.
-    public void requestHandover() {
-        isr.startHandover(Handover::request);
+    ///
+    /// @param isUrgent whether the election has a deadline
+    public void requestHandover(boolean isUrgent) {
+        isr.startHandover(handover -> handover.request(isUrgent));
     }
 
     /// Starts a [Handover] that lasts until the broker stops.
@@ -390,7 +392,7 @@ public final class Partition {
         isr.startHandover(Handover::shutDown);
     }
 
-    /// Starts or cancels a [Handover] that lasts until the leader epoch ends.
+    /// Starts or cancels a [Handover] that lasts until another broker leads.
     public void prepareResignation(boolean resigns) {
         isr.startHandover(handover -> handover.resign(resigns));
     }

@@ -63,10 +63,8 @@ final class PartitionLeader {
         return handover;
     }
 
-    /// Begins a leader epoch.
-    ///
-    /// @param startOffset the log end offset
-    Leading begin(PartitionRegistration registration, long startOffset) {
+    /// Begins a leader epoch at the log end offset.
+    Leading begin(PartitionRegistration registration, PartitionLog records) {
         pending = null;
         awaitedPartitionEpoch = NONE;
         Leading leading =
@@ -78,9 +76,9 @@ final class PartitionLeader {
                         registration.establishedReplicas(),
                         registration.isr(),
                         registration.isr(),
-                        startOffset);
+                        records.logEndOffset());
         followers.begin(leading, registration);
-        handover.begin(registration);
+        handover.begin(registration, leading, records);
         return leading;
     }
 
@@ -118,6 +116,7 @@ final class PartitionLeader {
     void end() {
         pending = null;
         followers.end();
+        handover.end();
     }
 
     /// Records that the log is growing beyond `leaderEnd`.

@@ -197,7 +197,7 @@ final class PartitionState {
             initialCopy.onComplete();
         }
         log.assignEpoch(registration.leaderEpoch(), log.logEndOffset());
-        Leading leading = leader.begin(registration, log.logEndOffset());
+        Leading leading = leader.begin(registration, log);
         transitionTo(leading);
         return commit(leading);
     }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("the metadata publisher")
 public final class Partitions {
     private final ConcurrentHashMap<TopicPartition, Partition> hosted = new ConcurrentHashMap<>();
+    private volatile boolean isShuttingDown;
 
     /// @return null if this broker has no replica of the partition
     public @Nullable Partition get(TopicPartition topicPartition) {
@@ -23,6 +24,16 @@ public final class Partitions {
 
     public void add(Partition partition) {
         hosted.put(partition.topicPartition(), partition);
+        if (isShuttingDown) {
+            partition.prepareShutdown();
+        }
+    }
+
+    /// Calls [Partition#prepareShutdown] on all partitions, including those that are added later.
+    /// May be called on any thread.
+    public void prepareShutdown() {
+        isShuttingDown = true;
+        all().forEach(Partition::prepareShutdown);
     }
 
     /// @return the partition that was hosted, or null

@@ -44,16 +44,17 @@ public final class HandoverPart implements NodePart, HeartbeatExtension {
 
     @Override
     public void onResponse(byte @Nullable [] field) {
-        List<PartitionId> requested = HandoverTag.read(field);
+        List<HandoverTag.Request> requested = HandoverTag.read(field);
         if (!requested.isEmpty()) {
             replication.queue().tryExecute(() -> requested.forEach(this::prepare));
         }
     }
 
-    private void prepare(PartitionId id) {
+    private void prepare(HandoverTag.Request request) {
+        PartitionId id = request.partition();
         if (replication.lookup().find(id.topicId(), "", id.partition(), true)
                 instanceof PartitionLookup.Found(Partition partition)) {
-            partition.requestHandover();
+            partition.requestHandover(request.isUrgent());
         }
     }
 
@@ -87,9 +88,8 @@ public final class HandoverPart implements NodePart, HeartbeatExtension {
         long deadlineMs = node.clock().monotonicMs() + SHUTDOWN_WAIT_MS_MAX;
         node.lifecycleQueue()
                 .execute(() -> {
-                    List<Partition> all = List.copyOf(replication.partitions().all());
-                    all.forEach(Partition::prepareShutdown);
-                    awaitReady(all, deadlineMs, prepared);
+                    replication.partitions().prepareShutdown();
+                    awaitReady(List.copyOf(replication.partitions().all()), deadlineMs, prepared);
                 });
         return prepared;
     }

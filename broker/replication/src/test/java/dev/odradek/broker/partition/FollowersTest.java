@@ -532,7 +532,8 @@ class FollowersTest {
     private List<ErrorCode> produce() {
         append();
         var response = new ArrayList<ErrorCode>();
-        if (!partition.whenAccepted(partition.log().logEndOffset(), 0, response::add)) {
+        if (!partition.whenAccepted(
+                partition.log().logEndOffset(), leading().epoch(), response::add)) {
             response.add(ErrorCode.NONE);
         }
         return response;
@@ -592,7 +593,7 @@ class FollowersTest {
     void stalledFollowerDelaysHandoverButNoProducer() {
         partition.apply(state(0, ALL));
         produce();
-        partition.requestHandover();
+        partition.requestHandover(false);
         fetch(2, 1);
         assertThat(produce()).containsExactly(ErrorCode.NONE);
         fetch(2, 2);
@@ -614,5 +615,95 @@ class FollowersTest {
         assertThat(produce()).isEmpty();
         assertThat(partition.isReadyForHandover()).isTrue();
         assertThat(proposals).isEmpty();
+    }
+
+    private void startHandover(String reason) {
+        switch (reason) {
+            case "shutdown" -> partition.prepareShutdown();
+            case "resignation" -> partition.prepareResignation(true);
+            default -> partition.requestHandover(reason.equals("urgent election"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shutdown", "resignation", "election", "urgent election"})
+    void holdOutlastsNewEpochOfSameLeader(String reason) {
+        partition.apply(state(0, ALL));
+        startHandover(reason);
+        var held = produce();
+
+        partition.apply(registration(BROKER, 1, List.of(BROKER, 2), List.of(BROKER, 2)));
+        fetch(2, 0);
+        assertThat(held).isEmpty();
+        assertThat(produce()).isEmpty();
+
+        fetch(2, 1);
+        assertThat(held).containsExactly(ErrorCode.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shutdown", "resignation", "urgent election"})
+    void urgentHandoverHoldsAtOnceAlsoForJoiningFollower(String reason) {
+        partition.apply(state(0, List.of(BROKER, 2)));
+        fetch(3, 0);
+        produce();
+
+        startHandover(reason);
+        var held = produce();
+        fetch(2, 2);
+        assertThat(held).isEmpty();
+
+        fetch(3, 2);
+        assertThat(held).containsExactly(ErrorCode.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shutdown", "resignation", "election", "urgent election"})
+    void onlyShutdownHoldsInLaterLeadership(String reason) {
+        partition.apply(state(0, ALL));
+        startHandover(reason);
+        produce();
+
+        partition.apply(registration(2, 1, ALL, ALL));
+        partition.apply(registration(BROKER, 2, ALL, ALL));
+
+        assertThat(produce()).hasSize(reason.equals("shutdown") ? 0 : 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shutdown", "resignation", "urgent election"})
+    void declinedElectionEndsOnlyItsOwnHold(String reason) {
+        partition.apply(state(0, ALL));
+        partition.requestHandover(false);
+        startHandover(reason);
+        var held = produce();
+
+        acceptProposal(0, BROKER, 2, 3);
+
+        assertThat(held).hasSize(reason.equals("urgent election") ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shutdown", "resignation", "election", "urgent election"})
+    void leaderThatBecomesOnlyReplicaAcknowledgesAtOnce(String reason) {
+        partition.apply(state(0, ALL));
+        startHandover(reason);
+        var held = produce();
+
+        partition.apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
+
+        assertThat(held).containsExactly(ErrorCode.NONE);
+        assertThat(produce()).containsExactly(ErrorCode.NONE);
+    }
+
+    @Test
+    void partitionCreatedDuringShutdownHolds() {
+        var partitions = new Partitions();
+        partitions.prepareShutdown();
+
+        partitions.add(partition);
+        partition.apply(state(0, ALL));
+
+        assertThat(produce()).isEmpty();
     }
 }

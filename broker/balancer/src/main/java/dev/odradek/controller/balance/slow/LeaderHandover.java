@@ -1,6 +1,7 @@
 package dev.odradek.controller.balance.slow;
 
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.Handovers;
 import dev.odradek.controller.decision.LeaderFitness;
 import dev.odradek.controller.decision.PartitionChange;
 import dev.odradek.controller.decision.PartitionChange.Election;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Moves the leaderships of one broker away while it is ill, and back when it has recovered. All
 /// elections are clean, and the replica lists do not change.
+///
+/// Each election within the ISR waits for a [handover][Handovers]. That of a slow leader has no
+/// deadline. A stalled or unreachable leader may never become ready, so its demotion is urgent.
 public final class LeaderHandover {
     /// The pause between scans. They repeat because a replica that can lead may join an ISR later.
     public static final long RESCAN_MS = 10_000;
@@ -27,12 +31,16 @@ public final class LeaderHandover {
     /// The pause between steps, in which a relapse can show.
     public static final long RETURN_STEP_MS = 15_000;
 
+    /// The pause between scans while an urgent demotion waits for its deadline.
+    private static final long URGENT_RESCAN_MS = 1_000;
+
     private final BrokerHealth health;
     private final int brokerId;
     private final Set<PartitionId> electedByOperator = new HashSet<>();
     private @Nullable SlicedScan scan;
     private boolean isReturning;
     private boolean isDemoted;
+    private boolean awaitsDeadline;
     private long nextScanMs = Long.MIN_VALUE;
     private int stepsLeft;
     private int returnable;
@@ -76,6 +84,7 @@ public final class LeaderHandover {
         if (scan == null && nowMs >= nextScanMs && isDue(view)) {
             nextScanMs = nowMs + (isReturning ? RETURN_STEP_MS : RESCAN_MS);
             returnable = 0;
+            awaitsDeadline = false;
             scan =
                     new SlicedScan(
                             view.index().topicsOf(brokerId),
@@ -87,6 +96,9 @@ public final class LeaderHandover {
         List<VersionedRecord> records = scan.advance(view);
         if (scan.isDone()) {
             scan = null;
+            if (awaitsDeadline) {
+                nextScanMs = Math.min(nextScanMs, nowMs + URGENT_RESCAN_MS);
+            }
             if (isReturning && --stepsLeft == 0) {
                 health.onReturned();
             }
@@ -103,18 +115,35 @@ public final class LeaderHandover {
 
     private Optional<VersionedRecord> takeAway(
             ClusterView view, TopicImage topic, int index, PartitionRegistration partition) {
-        if (partition.leader() != brokerId
-                || !(isDemoted || health.isStalled(topic.id(), index, partition))
-                || electedByOperator.contains(new PartitionId(topic.id(), index))) {
+        var id = new PartitionId(topic.id(), index);
+        if (!mustMove(id, partition)) {
             return Optional.empty();
         }
         PartitionChange change = view.change(topic, index, partition).election(Election.FITTEST);
         if (partition.isr().size() > 1) {
-            return change.record();
+            Optional<VersionedRecord> election = change.record();
+            return election.isPresent() && defer(view, id, partition) ? Optional.empty() : election;
         }
         return health.isUnreachable() && !partition.elr().isEmpty()
                 ? electEligible(change)
                 : Optional.empty();
+    }
+
+    private boolean mustMove(PartitionId id, PartitionRegistration partition) {
+        return partition.leader() == brokerId
+                && (isDemoted || health.isStalled(id.topicId(), id.partition(), partition))
+                && !electedByOperator.contains(id);
+    }
+
+    /// Requests a handover, and returns whether the election must wait for it.
+    private boolean defer(ClusterView view, PartitionId id, PartitionRegistration partition) {
+        boolean isUrgent =
+                health.isUnreachable() || health.isStalled(id.topicId(), id.partition(), partition);
+        Handovers.Condition isWanted =
+                (now, state) -> now.balancer().mode().acts() && mustMove(id, state);
+        boolean defers = view.handovers().deferDemotion(id, brokerId, isUrgent, isWanted);
+        awaitsDeadline |= defers && isUrgent;
+        return defers;
     }
 
     /// Replaces a leader that has removed its followers from the ISR because they cannot reach it.

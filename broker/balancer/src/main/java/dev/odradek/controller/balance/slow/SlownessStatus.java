@@ -9,7 +9,8 @@ import java.util.List;
 /// @param demotions how often a slow broker was demoted
 /// @param stalls how often a log directory was reported as stalled
 /// @param leadersMoved the leaderships that were taken from slow brokers and stalled directories
-/// @param leadersReturned the leaderships that were given back
+///   without a handover
+/// @param leadersReturned the leaderships that were given back without a handover
 public record SlownessStatus(
         List<Broker> brokers,
         long demotions,

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /// few checks later than leaders, so a partition keeps a leader even when the disks of all replicas
 /// are full.
 ///
-/// A leader with a damaged log is withdrawn in the same way; see [Resignations].
+/// A leader first waits for its followers, as does one with a damaged log; see [Resignations]. In a
+/// stalled directory it does not, because they have had the whole timeout to fetch.
 ///
 /// A stalled directory is marked as failed only once every partition in it has another leader and
 /// an ISR without this broker. A stall of shared storage therefore never takes the last replica
@@ -123,6 +124,7 @@ public final class DirectoryHandover implements Replicator {
         if (canWithdraw) {
             unusable.addAll(stalled);
         }
+        resignIn(unusable);
         resignations.check(canWithdraw);
         boolean hadUnusable = unusableChecks > 0;
         unusableChecks = unusable.isEmpty() ? 0 : unusableChecks + 1;
@@ -137,10 +139,11 @@ public final class DirectoryHandover implements Replicator {
                     image.topics().partition(id.topic(), id.partition());
             Path directory = partition.log().io().path();
             if (registration != null) {
+                boolean mayWait = resignations.isRequested(id) && !stalled.contains(directory);
                 check(
                         partition,
                         registration,
-                        unusable.contains(directory) || resignations.isDue(id));
+                        resignations.isDue(id) || (unusable.contains(directory) && !mayWait));
                 if (stalled.contains(directory) && unusable.contains(directory)) {
                     isDispensable.merge(directory, isReplaced(registration), Boolean::logicalAnd);
                 }
@@ -160,6 +163,14 @@ public final class DirectoryHandover implements Replicator {
                 logs.failIfStalled(directory);
             }
         });
+    }
+
+    private void resignIn(Set<Path> directories) {
+        if (!directories.isEmpty()) {
+            partitions.all().stream()
+                    .filter(each -> directories.contains(each.log().io().path()))
+                    .forEach(resignations::request);
+        }
     }
 
     private boolean isReplaced(PartitionRegistration registration) {

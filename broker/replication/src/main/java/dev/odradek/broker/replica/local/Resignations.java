@@ -8,9 +8,10 @@ import dev.odradek.wire.TopicPartition;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The partitions whose leadership this broker is giving up although their log directory is usable.
-/// [DirectoryHandover] withdraws each replica once its followers have all acknowledged records, and
-/// restores it as soon as another broker leads.
+/// The partitions whose leadership this broker is giving up, because their log is damaged or their
+/// directory is not writable. [DirectoryHandover] withdraws each replica once its followers have
+/// all acknowledged records. A request outlasts its cause and its leader epoch, because the
+/// withdrawal may already be in flight.
 @OwnedBy("the metadata queue, except for request()")
 public final class Resignations {
     /// Followers never catch up if the leader's last records are damaged.
@@ -52,16 +53,21 @@ public final class Resignations {
                     canWithdraw
                             && partition.equals(partitions.get(id))
                             && partition.leadership() instanceof Leadership.Leading leading
-                            && leading.epoch() == request.leaderEpoch()
                             && leading.isr().size() > 1;
             partition.prepareResignation(isPending);
             if (isPending) {
-                requests.put(
-                        id, new Request(partition, request.leaderEpoch(), request.checks() + 1));
+                // Followers must fetch again in a new epoch, so the wait starts over.
+                int epoch = partition.leadership().epoch();
+                int checks = epoch == request.leaderEpoch() ? request.checks() : 0;
+                requests.put(id, new Request(partition, epoch, checks + 1));
             } else {
                 requests.remove(id);
             }
         });
+    }
+
+    boolean isRequested(TopicPartition id) {
+        return requests.containsKey(id);
     }
 
     boolean isEmpty() {
