@@ -45,6 +45,7 @@ record BalancerPlan(
                 && random.nextInt(8) == 0) {
             slowBroker = layout.brokerIds().get(random.nextInt(layout.brokers() - setup.spares));
             setup.faultsMs = SLOW_FAULTS_MS;
+            setup.hasSlowBroker = true;
         }
 
         Map<String, String> settings = setup.settings;

@@ -45,6 +45,14 @@ final class ClusterRun {
         return Scenario.draw(preset, maxBrokers, new SplittableRandom(~seed));
     }
 
+    /// Returns the setup of a seed, without creating its cluster.
+    static ClusterSetup setupOf(Scenario scenario, long seed) {
+        var random = new SplittableRandom(seed);
+        ClusterSetup setup = scenario.newSetup(random.split());
+        scenario.planWorkloads(setup, random.split());
+        return setup;
+    }
+
     /// Runs a seed for a test, whose failure names the command that repeats it.
     static ClusterRun completed(Preset preset, long seed) {
         var run = new ClusterRun(preset, seed, MAX_BROKERS);

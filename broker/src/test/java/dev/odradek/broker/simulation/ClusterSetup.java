@@ -59,6 +59,9 @@ final class ClusterSetup {
     /// See [Preset#hasClientChurn].
     boolean hasClientChurn;
 
+    /// Whether one broker is slow for long enough to be demoted.
+    boolean hasSlowBroker;
+
     /// The limit of each wait for progress.
     long timeoutMs = 60_000;
 

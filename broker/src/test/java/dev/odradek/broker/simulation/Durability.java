@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// [ReplicationLedger] feeds it after every step, so it knows a loss before any client can see it.
 /// A name refers to the latest topic that had it.
 final class Durability implements MissingRecords {
+    private static final long INSPECTION_GAP_MS = 100;
+
     private final List<ClusterNode> nodes;
     private final Map<PartitionId, PartitionDurability> byId = new HashMap<>();
     private final Map<TopicPartition, PartitionDurability> byName = new TreeMap<>();
@@ -36,6 +38,7 @@ final class Durability implements MissingRecords {
     private final List<ObjLongConsumer<PartitionDurability>> discardListeners = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private @Nullable Consumer<String> notes;
+    private long nextInspectionMs = Long.MIN_VALUE;
 
     interface LossListener {
         /// Reports a permitted loss of committed records. It is repeated while a replaced leader
@@ -153,6 +156,12 @@ final class Durability implements MissingRecords {
 
     /// Notes the brokers that a controller reports as stalled or unreachable.
     void inspectBalancers() {
+        long nowMs =
+                nodes.isEmpty() ? nextInspectionMs : nodes.getFirst().machine.clock().monotonicMs();
+        if (nowMs < nextInspectionMs) {
+            return;
+        }
+        nextInspectionMs = nowMs + INSPECTION_GAP_MS;
         for (ClusterNode controller : nodes) {
             if (controller.balancerStatus() instanceof BalancerStatus status) {
                 for (var broker : status.slowness().brokers()) {

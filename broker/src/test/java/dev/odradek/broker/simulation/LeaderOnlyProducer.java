@@ -13,6 +13,8 @@ import java.util.SplittableRandom;
 final class LeaderOnlyProducer {
     private static final int NUMBER = Topics.PRODUCERS_MAX;
     private static final long GAP_MS_MAX = 400;
+    // A demotion gives no notice for a burst, but must find records in flight too.
+    private static final long DEMOTION_GAP_MS_MAX = 60;
     private static final int BURST_RECORDS = 12;
 
     private final SimCluster cluster;
@@ -51,7 +53,8 @@ final class LeaderOnlyProducer {
     private void writeLater() {
         client.loop()
                 .schedule(
-                        random.nextLong(GAP_MS_MAX),
+                        random.nextLong(
+                                cluster.setup.hasSlowBroker ? DEMOTION_GAP_MS_MAX : GAP_MS_MAX),
                         () -> {
                             List<TopicPartition> partitions = topics.partitions();
                             if (!partitions.isEmpty()) {

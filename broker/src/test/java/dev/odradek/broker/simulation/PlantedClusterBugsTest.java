@@ -67,11 +67,11 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         PlantedBalancerBugs.IN_DRAIN),
                 cluster(Preset.IMPAIRMENTS, PlantedBalancerBugs.UNDER_IMPAIRMENTS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.ALL),
-                cluster(
-                        Preset.BALANCER,
-                        PlantedHandoverBugsTest.IN_DEMOTIONS,
-                        Trait.ACKS_ONE,
-                        Trait.CALM),
+                new Simulation(
+                        seed -> new ClusterRun(Preset.BALANCER, seed, MAX_BROKERS).run(),
+                        PlantedClusterBugsTest::demotesUnderAcksOne,
+                        MAX_SEEDS,
+                        PlantedHandoverBugsTest.IN_DEMOTIONS),
                 cluster(
                         Preset.LOSSES,
                         PlantedHandoverBugsTest.IN_SHUTDOWNS,
@@ -99,5 +99,10 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                                 .containsAll(List.of(needed)),
                 preset == Preset.BALANCER ? MAX_BALANCER_SEEDS : MAX_SEEDS,
                 bugs);
+    }
+
+    private static boolean demotesUnderAcksOne(long seed) {
+        Scenario scenario = ClusterRun.scenarioOf(Preset.BALANCER, seed, MAX_BROKERS);
+        return scenario.has(Trait.ACKS_ONE) && ClusterRun.setupOf(scenario, seed).hasSlowBroker;
     }
 }

@@ -32,14 +32,14 @@ class PlantedHandoverBugsTest extends PlantedBugSuite {
                             .describedAs(
                                     "a reassignment during a controlled shutdown cancels the handover")
                             .plantedBy(FORGETS_HOLD, dropCall(HANDOVER, "begin", "holdIfUrgent"))
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 1, SEARCH));
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 362, SEARCH));
 
     static final List<PlantedBug> IN_DEMOTIONS =
             List.of(
                     bug(FAULT, "DEMOTED_WITHOUT_HANDOVER_IN_CLUSTER")
                             .describedAs("the balancer replaces a slow leader at once")
                             .plantedBy(DEMOTES_AT_ONCE)
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 1, SEARCH));
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 422, SEARCH));
 
     @Override
     protected List<Simulation> simulations() {
@@ -51,14 +51,14 @@ class PlantedHandoverBugsTest extends PlantedBugSuite {
                                         "a reassignment during a controlled shutdown cancels the handover")
                                 .plantedBy(
                                         FORGETS_HOLD, dropCall(HANDOVER, "begin", "holdIfUrgent"))
-                                .foundBy(History.ACKNOWLEDGED_KEPT, 1, BUILD)),
+                                .foundBy(History.ACKNOWLEDGED_KEPT, 4, BUILD)),
                 schedule(
                         Cause.SHUTDOWN,
                         bug(FAULT, "URGENT_HOLD_WAITS_FOR_FOLLOWERS")
                                 .describedAs(
                                         "one stalled follower makes a healthy successor lose records")
                                 .plantedBy(DELAYS_HOLD)
-                                .foundBy(History.ACKNOWLEDGED_KEPT, 1, BUILD)),
+                                .foundBy(History.ACKNOWLEDGED_KEPT, 2, BUILD)),
                 schedule(
                         Cause.SLOW_LEADER,
                         bug(FAULT, "DEMOTED_WITHOUT_HANDOVER")

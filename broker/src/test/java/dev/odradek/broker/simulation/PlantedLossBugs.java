@@ -71,7 +71,7 @@ final class PlantedLossBugs {
                                     "a planned leader change loses records that were acknowledged with acks=1")
                             .plantedBy(
                                     dropLoad("broker.partition.Handover", "isHolding", "isHolding"))
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 142, LONG));
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 201, LONG));
 
     private PlantedLossBugs() {}
 }
