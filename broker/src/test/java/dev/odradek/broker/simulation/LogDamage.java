@@ -224,6 +224,7 @@ final class LogDamage {
     }
 
     /// Deletes or shortens a checkpoint, an index or a producer snapshot, which loses no record.
+    /// Also restores an earlier leader epoch checkpoint, if there is one.
     private void damageAuxiliaryFile(Disk disk, Target target, boolean isLocal, boolean isClean)
             throws IOException {
         long baseOffset = ReplicaFiles.baseOffset(any(target.segments()));
@@ -262,6 +263,9 @@ final class LogDamage {
             DamagedSegment.truncate(disk, file, sizeBytes);
         }
         note(RecoveryEvent.AUXILIARY_FILE_DAMAGED, target, file + " to " + sizeBytes + " bytes");
+        if (isLocal && OutdatedEpochFile.restore(disk, target.directory, sizeBytes)) {
+            note(RecoveryEvent.AUXILIARY_FILE_DAMAGED, target, "outdated leader epochs");
+        }
     }
 
     /// After a crash, only a cut within a batch is certain to be noticed.

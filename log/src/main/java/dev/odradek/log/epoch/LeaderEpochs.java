@@ -69,6 +69,15 @@ public final class LeaderEpochs {
         return new LeaderEpochs(List.copyOf(kept));
     }
 
+    /// Returns these epochs after [#assign] of each entry of `later`.
+    public LeaderEpochs followedBy(LeaderEpochs later) {
+        LeaderEpochs all = this;
+        for (EpochEntry entry : later.entries) {
+            all = all.assign(entry.epoch(), entry.startOffset());
+        }
+        return all;
+    }
+
     /// Reconciles the entries with a batch at `offset` written in `epoch`; the batch is
     /// authoritative. An entry that conflicts with the batch is left over from a truncation or an
     /// append that was lost in a crash. It is removed together with all later entries, which later

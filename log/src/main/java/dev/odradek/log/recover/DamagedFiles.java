@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the bytes that recovery or an operator removes from a log, unless they are plainly a torn
-/// write. They go to `<segment>.log.<time>.damaged` in the partition directory, which Kafka ignores
-/// and which is deleted only with that directory.
+/// Keeps the bytes that recovery, a follower or an operator removes from a log, unless they are
+/// plainly a torn write. They go to `<segment>.log.<time>.damaged` in the partition directory,
+/// which Kafka ignores and which is deleted only with that directory.
 public final class DamagedFiles {
     private static final Logger log = LoggerFactory.getLogger(DamagedFiles.class);
 

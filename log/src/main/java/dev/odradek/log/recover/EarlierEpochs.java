@@ -52,11 +52,7 @@ final class EarlierEpochs implements BatchVisitor {
                         .finish(segment, BatchFileScan.SCAN_CHUNK_BYTES);
             }
         }
-        LeaderEpochs all = earlier.withUnconfirmed();
-        for (EpochEntry entry : known.entries()) {
-            all = all.assign(entry.epoch(), entry.startOffset());
-        }
-        return all;
+        return earlier.withUnconfirmed().followedBy(known);
     }
 
     @Override

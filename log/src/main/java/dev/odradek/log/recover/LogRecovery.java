@@ -70,7 +70,7 @@ public final class LogRecovery {
         this.directory = request.directory();
         this.lost = new LostRecords(request, summary);
         this.damagedFiles = new DamagedFiles(disk, directory, request.nowMs());
-        this.epochs = new RecoveredEpochs(request);
+        this.epochs = new RecoveredEpochs(request, summary);
         this.producers = new ProducerStates(disk, directory, request.producers());
     }
 

@@ -25,11 +25,14 @@ final class RecoveredEpochs {
     private final RecoveryRequest request;
     private final Disk disk;
     private final Path directory;
+    private final @Nullable LogSummary summary;
     private ScannedEpochs scanned;
     private LeaderEpochs epochsOnDisk = LeaderEpochs.EMPTY;
     private boolean hasEpochFile;
 
-    RecoveredEpochs(RecoveryRequest request) {
+    /// @param summary the log at the last clean shutdown, or null
+    RecoveredEpochs(RecoveryRequest request, @Nullable LogSummary summary) {
+        this.summary = summary;
         this.request = request;
         this.disk = request.handles().disk();
         this.directory = request.directory();
@@ -82,7 +85,19 @@ final class RecoveredEpochs {
     LeaderEpochs finish(List<Segment> segments, long startOffset, long endOffset)
             throws IOException {
         LeaderEpochs epochs = current().truncateFromEnd(endOffset);
+        LeaderEpochs corrected = correctIfOutdated(segments, startOffset, endOffset);
+        if (corrected != null) {
+            log.warn(
+                    "The leader epoch checkpoint of {} does not match the log, as after a restore of that file. Replacing {} with {}",
+                    directory,
+                    epochsOnDisk,
+                    corrected);
+            epochs = corrected;
+            // Without the epochs of the remote records, the checkpoint counts as lost.
+            hasEpochFile = corrected.epochForOffset(startOffset) >= 0;
+        }
         if (request.trust() != Trust.CLEAN_STOP
+                || corrected != null
                 || epochsOnDisk.isEmpty()
                 || request.start().isFromCheckpoint()) {
             epochs = EarlierEpochs.extend(epochs, startOffset, endOffset, segments);
@@ -98,5 +113,46 @@ final class RecoveredEpochs {
             EpochCheckpoint.write(disk, directory, epochs.entries());
         }
         return epochs;
+    }
+
+    /// Checks the part of the checkpoint that the scan has not covered; see [OutdatedEpochs].
+    ///
+    /// @return the epochs of the whole log, or null if the [#current] ones are correct
+    private @Nullable LeaderEpochs correctIfOutdated(
+            List<Segment> segments, long startOffset, long endOffset) throws IOException {
+        if (epochsOnDisk.isEmpty() || startOffset >= endOffset) {
+            return null;
+        }
+        LeaderEpochs known = current().truncateFromEnd(endOffset);
+        var outdated = new OutdatedEpochs(epochsOnDisk, segments);
+        if (summary != null && summary.logEndOffset() == endOffset) {
+            // The manifest has a checksum, so it also reveals wrong entries before the last.
+            LeaderEpochs atShutdown = summary.epochs().truncateFromEnd(endOffset);
+            long from = Math.max(startOffset, summary.logStartOffset());
+            if (atShutdown.divergence(known, from) < endOffset
+                    && atShutdown.epochForOffset(from) >= 0
+                    && outdated.confirms(atShutdown, endOffset)) {
+                return atShutdown;
+            }
+        }
+        if (!(scanned.first() instanceof EpochEntry first)) {
+            // After a crash, the last batch outweighs the checkpoint, as it does in a scan.
+            return outdated.isOutdatedBelow(endOffset, request.trust() != Trust.CLEAN_STOP)
+                    ? outdated.rebuild(startOffset, endOffset)
+                    : null;
+        }
+        long scannedFrom = first.startOffset();
+        if (epochsOnDisk.epochForOffset(scannedFrom) == first.epoch()) {
+            return null;
+        }
+        // The checkpoint lacks a flushed epoch, so it may also lack those of remote records.
+        boolean mayLackRemoteEpochs =
+                scannedFrom < request.recoveryPoint()
+                        && startOffset < scannedFrom
+                        && scannedFrom == segments.getFirst().baseOffset();
+        return mayLackRemoteEpochs || outdated.isOutdatedBelow(scannedFrom, true)
+                ? outdated.rebuild(startOffset, scannedFrom)
+                        .followedBy(known.truncateFromStart(scannedFrom))
+                : null;
     }
 }

@@ -8,12 +8,14 @@ import dev.odradek.log.segment.HeaderRules;
 import dev.odradek.log.verify.SegmentVisitor;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// Corrects the checkpointed leader epochs with the batches of a scan that reaches the end of the
 /// log.
 final class ScannedEpochs implements SegmentVisitor {
     private final long recoveryPoint;
     private LeaderEpochs epochs;
+    private @Nullable EpochEntry first;
 
     ScannedEpochs(LeaderEpochs checkpointed, long recoveryPoint) {
         this.epochs = checkpointed;
@@ -22,6 +24,11 @@ final class ScannedEpochs implements SegmentVisitor {
 
     LeaderEpochs current() {
         return epochs;
+    }
+
+    /// Returns the epoch and offset of the first batch that was compared, or null.
+    @Nullable EpochEntry first() {
+        return first;
     }
 
     @Override
@@ -37,6 +44,9 @@ final class ScannedEpochs implements SegmentVisitor {
             // A batch may begin before the log start. Taking that for a conflict would drop the
             // later epochs whose records were all compacted.
             long firstOffset = Math.max(batch.baseOffset(), knownFrom());
+            if (first == null) {
+                first = new EpochEntry(epoch, firstOffset);
+            }
             // An epoch of truncated records may start inside the batch that replaced them.
             epochs = epochs.confirm(epoch, firstOffset).confirm(epoch, batch.lastOffset());
         }

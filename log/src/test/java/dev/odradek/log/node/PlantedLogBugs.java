@@ -114,6 +114,10 @@ final class PlantedLogBugs {
                                     "like KAFKA-16541: a process crash loses the unflushed epochs of rolled segments")
                             .plantedBy(
                                     dropCall(
+                                            "log.recover.RecoveredEpochs",
+                                            "finish",
+                                            "correctIfOutdated"),
+                                    dropCall(
                                             "log.recover.LogRecovery",
                                             "openTrusted",
                                             "readUnflushed"))

@@ -29,6 +29,10 @@ class PlantedLogBugsTest extends PlantedBugSuite {
                         SEEDS_MAX,
                         PlantedTieredLogBugs.ALL),
                 new Simulation(
+                        seed -> new OutdatedEpochSchedule(seed).run(),
+                        SEEDS_MAX,
+                        PlantedEpochBugs.ALL),
+                new Simulation(
                         seed -> new MoveSchedule(seed).run(), SEEDS_MAX, PlantedLogBugs.IN_MOVES),
                 new Simulation(
                         seed -> new WriteBackSchedule(seed).run(),

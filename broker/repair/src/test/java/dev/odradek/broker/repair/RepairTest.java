@@ -11,8 +11,6 @@ import dev.odradek.broker.repair.Damage.Batch;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
-import dev.odradek.log.checkpoint.EpochCheckpoint;
-import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.sim.Seeds;
 import dev.odradek.wire.InternalTopics;
@@ -255,10 +253,10 @@ class RepairTest {
         Replicas replicas = replicas(1, 2);
         Replica replica = replicas.get(1);
         replica.stop();
-        EpochCheckpoint.write(replica.disk(), Replica.DIRECTORY, List.of(new EpochEntry(99, 0)));
         damage(replica, offsetOfBatch(replicas, 10));
 
         replicas.start(replica);
+        replica.log().assignEpoch(99, 0);
         replicas.tasks.runForMs(30_000);
 
         assertThat(replicas.resignations).containsExactly(1);
