@@ -494,7 +494,9 @@ tests:
       - series: odradek_log_logmanager_damagedlogcount{job="kafka", instance="a1"}
         values: 0 1 0 0
       - series: odradek_server_quorum_isdamaged{job="kafka", instance="a1"}
-        values: 0 0 0 1
+        values: 0 0 0 1 0
+      - series: odradek_server_replication_disputedtruncations{job="kafka", instance="a1"}
+        values: 0 0 0 0 1
     alert_rule_test:
       - eval_time: 1m
         alertname: OdradekLogDamaged
@@ -506,6 +508,7 @@ tests:
               runbook_url: docs/operating/runbook-disks.md#replace-a-damaged-replica
       - {eval_time: 2m, alertname: OdradekLogDamaged, exp_alerts: []}
       - {eval_time: 3m, alertname: OdradekLogDamaged, exp_alerts: [*damaged]}
+      - {eval_time: 4m, alertname: OdradekLogDamaged, exp_alerts: [*damaged]}
 
   - name: a transaction is hanging
     interval: 1m

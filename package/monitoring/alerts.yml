@@ -234,7 +234,11 @@ groups:
 
       - alert: OdradekLogDamaged
         expr: |
-          (odradek_log_logmanager_damagedlogcount > 0 or odradek_server_quorum_isdamaged > 0)
+          (
+            odradek_log_logmanager_damagedlogcount > 0
+            or odradek_server_quorum_isdamaged > 0
+            or odradek_server_replication_disputedtruncations > 0
+          )
           * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
         labels:
           severity: critical

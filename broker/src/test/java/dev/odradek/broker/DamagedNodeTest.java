@@ -93,7 +93,11 @@ final class DamagedNodeTest {
             byte[] original = damage();
 
             await("the metric", () -> get(http, "/metrics").contains("unavailableoffsets 1"));
-            assertThat(get(http, "/metrics")).contains("damagedlogcount 1", "quorum_isdamaged 0");
+            assertThat(get(http, "/metrics"))
+                    .contains(
+                            "damagedlogcount 1",
+                            "quorum_isdamaged 0",
+                            "odradek_server_replication_disputedtruncations 0");
             assertThat(get(http, "/health/storage"))
                     .contains("has damage in 1 of its logs")
                     .doesNotContain(TOPIC);

@@ -15,4 +15,8 @@ public interface FileRecords extends ReleasableRecords {
     /// Whether the log has been truncated since the read, so that the region may hold other
     /// records. Bytes of the region are valid only if this returns false **after** they were read.
     boolean isTruncated();
+
+    /// Must be called before uncommitted records are sent with zero copy, so that the log never
+    /// overwrites their pages.
+    default void onZeroCopy() {}
 }

@@ -113,6 +113,13 @@ public final class LogSlice implements LogRead, FileRecords {
         return isTruncated.getAsBoolean();
     }
 
+    @Override
+    public void onZeroCopy() {
+        if (segment != null) {
+            segment.onZeroCopy();
+        }
+    }
+
     /// Returns the lease on the file. The slice must not be empty.
     @Override
     public FileLease lease() {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -197,7 +198,9 @@ final class LogTrimmer {
     }
 
     /// Removes the records at or above `offset`, which must be within the log.
-    void truncateTo(long offset) throws IOException {
+    ///
+    /// @param kept receives the removed segments; null to delete them
+    void truncateTo(long offset, @Nullable KeptTail kept) throws IOException {
         state.checkTruncating();
         SegmentList before = state.segments;
         int keptCount = before.floor(offset) + 1;
@@ -207,7 +210,7 @@ final class LogTrimmer {
         state.marks().set(Mark.TRUNCATING);
         flush.truncateTo(offset);
         state.highWatermark = Math.min(state.highWatermark, offset);
-        removeFromTheEnd(dropped);
+        removeFromTheEnd(dropped, kept);
         segment.truncateTo(offset, environment.clock().wallMs());
         state.end = new End(offset, segment, segment.sizeBytes());
         state.segments = before.firstOnly(keptCount);
@@ -241,8 +244,12 @@ final class LogTrimmer {
 
     /// Removes segments from newest to oldest, each durably before the next, so that a crash cannot
     /// leave a gap in the log.
-    private void removeFromTheEnd(List<Segment> dropped) throws IOException {
+    private void removeFromTheEnd(List<Segment> dropped, @Nullable KeptTail kept)
+            throws IOException {
         for (Segment last : dropped.reversed()) {
+            if (kept != null) {
+                kept.move(last);
+            }
             removed.remove(List.of(last));
             environment.disk().syncDirectory(state.directory);
         }
@@ -263,8 +270,10 @@ final class LogTrimmer {
     }
 
     /// Removes all records and starts the log again at `offset`.
-    void restartAt(long offset) throws IOException {
-        removeAll(offset);
+    ///
+    /// @param kept receives the removed segments; null to delete them
+    void restartAt(long offset, @Nullable KeptTail kept) throws IOException {
+        removeAll(offset, kept);
         if (state.mayLoadAsTiered()) {
             // Without the file, recovery would assume that the earlier offsets are remote.
             epochFile.write(List.of());
@@ -277,7 +286,7 @@ final class LogTrimmer {
     /// discards the leader epochs and the snapshot, both here and in Kafka.
     void restartFrom(long startOffset, long localStartOffset, LeaderEpochs epochs, byte[] snapshot)
             throws IOException {
-        removeAll(localStartOffset);
+        removeAll(localStartOffset, null);
         producers.snapshots().add(localStartOffset, snapshot);
         producers.resume(snapshot, localStartOffset, environment.clock().wallMs());
         synchronized (epochFile) {
@@ -294,7 +303,7 @@ final class LogTrimmer {
     }
 
     /// Removes all segments and snapshots, for a log that continues at `offset`.
-    private void removeAll(long offset) throws IOException {
+    private void removeAll(long offset, @Nullable KeptTail kept) throws IOException {
         state.checkTruncating();
         // Everything below `offset` will count as flushed, so the partition directory must be
         // durable.
@@ -305,11 +314,11 @@ final class LogTrimmer {
         // Remove the old segments first, because one of them may have the same name as the new
         // segment.
         if (state.hasRemoteRecords()) {
-            removeFromTheEnd(dropped.subList(1, dropped.size()));
+            removeFromTheEnd(dropped.subList(1, dropped.size()), kept);
             removed.markRecordsDeleted(dropped.getFirst());
             removed.removeAfterRecords(dropped.getFirst());
         } else {
-            removeFromTheEnd(dropped);
+            removeFromTheEnd(dropped, kept);
         }
         producers.restartAt(offset);
         // No old segment may reappear next to the new one after a crash.

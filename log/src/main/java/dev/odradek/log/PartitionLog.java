@@ -547,11 +547,30 @@ public final class PartitionLog {
     ///
     /// @return whether any records were removed
     public boolean truncateTo(long offset) {
+        return truncate(offset, null);
+    }
+
+    /// Like [#truncateTo], but keeps the removed bytes as `.damaged` files.
+    public boolean setAsideFrom(long offset) {
+        var kept = new KeptTail(state);
+        state.segmentsLock.lock();
+        try {
+            state.health.checkWritable();
+            kept.copyFrom(offset);
+        } catch (IOException e) {
+            throw state.health.failed("keeping the records from offset " + offset, e);
+        } finally {
+            state.segmentsLock.unlock();
+        }
+        return truncate(offset, kept);
+    }
+
+    private boolean truncate(long offset, @Nullable KeptTail kept) {
         boolean truncates = offset < state.end.offset();
         if (truncates) {
             lowerCheckpoints(offset);
         }
-        boolean changed = truncateLocked(offset);
+        boolean changed = truncateLocked(offset, kept);
         if (truncates) {
             lowerCheckpoints(Math.min(offset, state.end.offset()));
         }
@@ -570,7 +589,7 @@ public final class PartitionLog {
         }
     }
 
-    private boolean truncateLocked(long offset) {
+    private boolean truncateLocked(long offset, @Nullable KeptTail kept) {
         state.segmentsLock.lock();
         state.lock.lock();
         try {
@@ -591,9 +610,9 @@ public final class PartitionLog {
             }
             startCheckpoint.lowerMark(offset);
             if (offset < state.segments.first().baseOffset()) {
-                trimmer.restartAt(Math.min(offset, state.startOffset));
+                trimmer.restartAt(Math.min(offset, state.startOffset), kept);
             } else {
-                trimmer.truncateTo(offset);
+                trimmer.truncateTo(offset, kept);
             }
             return true;
         } catch (IOException e) {
@@ -608,7 +627,7 @@ public final class PartitionLog {
 
     /// Removes all records and starts the log again at `offset`.
     public void truncateFullyAndStartAt(long offset) {
-        restart(offset, each -> each.restartAt(offset));
+        restart(offset, each -> each.restartAt(offset, null));
     }
 
     /// Replaces the content of the log, which then starts at `startOffset`.

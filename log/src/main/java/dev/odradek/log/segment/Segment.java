@@ -45,6 +45,9 @@ public final class Segment {
     private volatile long createdMs;
     private long firstTimestamp = UNKNOWN;
     private int bytesSinceIndexEntry;
+    private volatile boolean wasZeroCopied;
+    // Whether a socket may still refer to truncated bytes in the last page of the file.
+    private boolean isTailInFlight;
 
     /// Creates the segment object without touching any file. The caller must then call
     /// [BatchFile#create] or [BatchFile#createLater], or restore the segment with
@@ -183,6 +186,15 @@ public final class Segment {
         isTimestampUnconfirmed = false;
     }
 
+    /// Notes that a socket is about to refer to pages of the file, until its peer has read them. A
+    /// truncation detaches the later pages, but only zeroes the rest of the last one. An append
+    /// there would put other batches into a response in flight, so it goes to a new segment.
+    public void onZeroCopy() {
+        if (!wasZeroCopied) {
+            wasZeroCopied = true;
+        }
+    }
+
     /// Whether an append must go to a new segment. Source: Kafka 4.3.1 LogSegment.shouldRoll.
     ///
     /// @param addedBytes the size of the append
@@ -196,6 +208,7 @@ public final class Segment {
             long nowMs)
             throws IOException {
         return sizeBytes > config.segmentBytes() - addedBytes
+                || isTailInFlight
                 || (sizeBytes > 0
                         && waitedMs(addedTimestampMs, nowMs) > config.segmentMs() - rollJitterMs)
                 || indexes.offsets.count() >= config.indexBytes() / OffsetIndex.ENTRY_BYTES
@@ -374,6 +387,7 @@ public final class Segment {
                 sizeBytes = first.position();
                 lease.file().truncate(first.position());
                 damage = damage.before(first.position());
+                isTailInFlight = wasZeroCopied && sizeBytes > 0;
             }
             if (sizeBytes == 0) {
                 createdMs = nowMs;

@@ -46,6 +46,7 @@ class FileResponsesTest {
     private final Disk disk = new RealDisk();
     private final HandleCache handles = new HandleCache(disk, 4);
     private final AtomicInteger held = new AtomicInteger();
+    private final AtomicInteger zeroCopies = new AtomicInteger();
     private final byte[] content = new byte[FILE_BYTES];
     private volatile List<int[]> ranges = List.of();
     private volatile BooleanSupplier truncation = () -> false;
@@ -72,6 +73,17 @@ class FileResponsesTest {
         node.close();
         TestNode.await("all file ranges are released", () -> held.get() == 0);
         handles.close();
+    }
+
+    @Test
+    void tellsTheLogOnlyOfRangesThatAreNotCopied() throws IOException {
+        ranges = List.of(new int[] {0, 100}, new int[] {0, FileRangeSender.MIN_SENDFILE_BYTES});
+        RawClient client = node.client();
+
+        client.send(Apis.FETCH, 12, 1, new FetchRequest());
+        client.receive(Apis.FETCH, 12, 1);
+
+        assertThat(zeroCopies).hasValue(1);
     }
 
     @Test
@@ -214,7 +226,7 @@ class FileResponsesTest {
             FileLease lease = handles.lease(directory.resolve("f"));
             held.incrementAndGet();
             return new TrackedFileRecords(
-                    lease, position, sizeBytes, held, () -> truncation.getAsBoolean());
+                    lease, position, sizeBytes, held, zeroCopies, () -> truncation.getAsBoolean());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -225,8 +237,14 @@ class FileResponsesTest {
             int position,
             int sizeBytes,
             AtomicInteger held,
+            AtomicInteger zeroCopies,
             BooleanSupplier truncation)
             implements FileRecords {
+        @Override
+        public void onZeroCopy() {
+            zeroCopies.incrementAndGet();
+        }
+
         @Override
         public boolean isTruncated() {
             return truncation.getAsBoolean();

@@ -18,6 +18,7 @@ public final class BrokerMeters {
     private final Meter isrExpands;
     private final Meter isrShrinks;
     private final Meter failedIsrUpdates;
+    private final DisputedTruncations disputedTruncations;
     private final Meter[] traffic;
     private final Map<String, TopicMeters> topics = new ConcurrentHashMap<>();
     private final DelayedRequestCounter produces = new DelayedRequestCounter();
@@ -35,6 +36,7 @@ public final class BrokerMeters {
         isrExpands = new Meter("expands", clock);
         isrShrinks = new Meter("shrinks", clock);
         failedIsrUpdates = new Meter("failedUpdates", clock);
+        disputedTruncations = new DisputedTruncations(clock);
         expiredProduces = new ExpiredRequests(clock);
         expiredRemoteSearches = new ExpiredRequests(clock);
         produceConversionMs = Histogram.striped(clock, 1);
@@ -50,6 +52,10 @@ public final class BrokerMeters {
 
     Meter newMeter(Traffic kind) {
         return new Meter(kind.eventType(), clock);
+    }
+
+    public DisputedTruncations disputedTruncations() {
+        return disputedTruncations;
     }
 
     // --- ISR changes -----------------------------------------------------------------------------

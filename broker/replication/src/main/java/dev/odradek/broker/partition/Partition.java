@@ -433,6 +433,12 @@ public final class Partition {
         return state.initialCopy;
     }
 
+    /// Whether this broker has seen an unclean election since it was last in the ISR. The metadata
+    /// shows one only until its leader has recovered, so a broker that was down misses it.
+    public boolean hasSeenUncleanElection() {
+        return state.hasSeenUncleanElection();
+    }
+
     /// Whether this replica must discard its [InitialCopy] before it appends this leader's records.
     /// It never does at or above the leader's high watermark, where it may be eligible to lead.
     public boolean mustRestartCopy(int leaderId, long leaderHighWatermark) {

@@ -11,6 +11,7 @@ import dev.odradek.broker.partition.Leadership.Following;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.WriteLock.Purpose;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -63,6 +64,9 @@ final class PartitionState {
     // finishes; null if there is none. Written under the lock.
     private volatile @Nullable PartitionRegistration pendingElection;
 
+    // Whether this broker has seen an unclean election since it was last in the ISR.
+    private volatile boolean hasSeenUncleanElection;
+
     // NONE until the partition is closed. The log of a closed partition may never be flushed again.
     private volatile ErrorCode closeError = ErrorCode.NONE;
 
@@ -94,6 +98,10 @@ final class PartitionState {
 
     @Nullable PartitionRegistration registration() {
         return registration;
+    }
+
+    boolean hasSeenUncleanElection() {
+        return hasSeenUncleanElection;
     }
 
     ErrorCode checkLeader(int currentLeaderEpoch) {
@@ -161,6 +169,11 @@ final class PartitionState {
                 return Applied.STALE;
             }
             this.registration = registration;
+            if (registration.leaderRecoveryState() == LeaderRecoveryState.RECOVERING) {
+                hasSeenUncleanElection = true;
+            } else if (registration.isr().contains(context.brokerId())) {
+                hasSeenUncleanElection = false;
+            }
             log.maintenance()
                     .retainTombstones(registration.isr().size() < registration.replicas().size());
             if (registration.leader() != context.brokerId()) {

@@ -1,49 +1,92 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
 
-/// Selects the batches of a fetch response that its sender had as the leader.
+/// Selects the batches of a fetch response that are certain to continue the follower's log.
 ///
-/// A response is sent from the segment file. If the sender meanwhile becomes a follower and
-/// truncates its log, the rest of the response carries its successor's batches (KAFKA-18723).
-/// Appended after the old ones, they would hide the divergence, because leaders compare only the
-/// last epoch. The batches that are left out are fetched again.
+/// A response that is sent with `sendfile` refers to the page cache until it is read. If the sender
+/// meanwhile becomes a follower and truncates its log, any uncommitted batch of the response may be
+/// replaced by one of another leader, with an earlier or a later epoch (KAFKA-18723). A mixture of
+/// both would hide the divergence, because leaders compare only the last epoch. Ascending epochs
+/// are no proof: if the sender's epochs `0 1 1 3` become `0 2 2`, a follower could store `0 1 2`.
+///
+/// A batch is therefore accepted only if it has the same predecessor as in the log of its writer.
+/// By induction, the follower's log is then a prefix of one leader's log, which its last epoch
+/// identifies. Each of these conditions proves that:
+///
+/// 1. The predecessor has the same epoch, so one leader wrote both.
+/// 2. The predecessor is committed, so it is in the log of every later leader.
+/// 3. The batch has the sender's own epoch, so it is no replacement, and neither is the
+///    predecessor.
+/// 4. An earlier response was cut at this batch. The success of a later request shows that the
+///    sender still led when that response was read, so nothing in it was replaced.
+///
+/// The last condition costs a round trip. It also admits epochs that are out of order, as after the
+/// controllers went back to older metadata.
+///
+/// A partly replaced batch fails its CRC, unless only its offset and epoch were replaced. No
+/// follower can detect that, and an unclean election breaks the second condition. An Odradek sender
+/// prevents both: see [dev.odradek.log.segment.Segment#onZeroCopy].
 @OwnedBy("the holder of the partition's write lock")
 final class FetchedEpochs {
-    private int epochMax;
-    private int rejectedEpoch = -1;
+    final int leaderEpoch;
+    // The offset after the last accepted batch that may be a replacement.
+    private long doubtfulUntil = Long.MIN_VALUE;
+    // The batch at which a response was last cut.
+    private @Nullable EpochEntry deferred;
 
     FetchedEpochs(int leaderEpoch) {
-        this.epochMax = leaderEpoch;
+        this.leaderEpoch = leaderEpoch;
     }
 
-    /// Returns the records before the first batch whose epoch is above the leader's, or below that
-    /// of the batch before it.
+    /// Notes that the sender has accepted a request for the current end of the log.
+    void onEndValidated() {
+        doubtfulUntil = Long.MIN_VALUE;
+    }
+
+    /// Returns the records before the first batch that must be fetched again. If there is such a
+    /// batch, the next call must be for a request that was sent after this one returned.
     ///
-    /// If none are left, the next call must be for a request that was sent after this one returned.
-    /// Its success proves that the sender still led, so its log does have that epoch, as after the
-    /// controllers went back to older metadata.
-    ByteBuf acceptable(ByteBuf records) {
-        epochMax = Math.max(epochMax, rejectedEpoch);
+    /// @param lastEpoch the epoch of the follower's last record, or -1
+    /// @param highWatermark from the same response
+    ByteBuf acceptable(ByteBuf records, long endOffset, int lastEpoch, long highWatermark) {
         var scanner = new BatchScanner().over(records);
         int sizeBytes = 0;
-        int previous = -1;
+        int previous = lastEpoch;
+        long nextOffset = endOffset;
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
             int epoch = batch.magic() == BatchLayout.MAGIC ? batch.partitionLeaderEpoch() : -1;
-            if (epoch > epochMax || (epoch >= 0 && epoch < previous)) {
-                if (sizeBytes == 0) {
-                    rejectedEpoch = epoch;
+            if (epoch >= 0
+                    && epoch != previous
+                    && !mayBegin(epoch, previous, nextOffset, highWatermark)) {
+                var start = new EpochEntry(epoch, batch.baseOffset());
+                if (sizeBytes > 0 || !start.equals(deferred)) {
+                    deferred = start;
+                    return records.slice(records.readerIndex(), sizeBytes);
                 }
-                return records.slice(records.readerIndex(), sizeBytes);
             }
             previous = epoch;
+            nextOffset = batch.nextOffset();
+            if (epoch != leaderEpoch) {
+                doubtfulUntil = nextOffset;
+            }
             sizeBytes += batch.sizeBytes();
         }
         return records;
+    }
+
+    /// Whether the second or third condition lets `epoch` follow the records below `offset`.
+    private boolean mayBegin(int epoch, int previous, long offset, long highWatermark) {
+        return epoch > previous
+                && epoch <= leaderEpoch
+                && (offset <= highWatermark
+                        || (epoch == leaderEpoch && doubtfulUntil <= highWatermark));
     }
 }

@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteLookups.LogState;
+import dev.odradek.broker.replica.TruncationGuard.BatchId;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogTiering.Restart;
@@ -29,11 +30,17 @@ final class FollowedPartition {
     private static final int NO_EPOCH = -1;
     private static final AppendOutcome NOTHING = new AppendOutcome.Appended(-1, -1, -1, -1);
 
+    /// The outcome of records that must be fetched once more; see [FetchedEpochs].
+    static final AppendOutcome DEFERRED =
+            new AppendOutcome.Rejected(
+                    ErrorCode.FENCED_LEADER_EPOCH, "the records may be from another leader");
+
     private final Partition partition;
     private final int leaderEpoch;
     private final int leaderId;
     private final PartitionId key;
     private final FetchedEpochs epochs;
+    private final TruncationGuard guard;
     private final FetchState state = new FetchState();
     private final SentPosition sent = new SentPosition();
     // Whether this replica lacks committed records. Only then may it be throttled, so a replica
@@ -67,6 +74,7 @@ final class FollowedPartition {
         this.leaderEpoch = leaderEpoch;
         this.leaderId = partition.leadership().leaderId();
         this.epochs = new FetchedEpochs(leaderEpoch);
+        this.guard = new TruncationGuard(partition, leaderId);
         this.key = new PartitionId(partition.topicId(), partition.topicPartition().partition());
     }
 
@@ -203,11 +211,17 @@ final class FollowedPartition {
     Position position() {
         PartitionLog records = partition.log();
         long end = records.logEndOffset();
-        long start = records.logStartOffset();
-        // Use the epoch of the last record; an epoch without records is irrelevant.
-        int epoch = end > start ? records.epochs().epochForOffset(end - 1) : NO_EPOCH;
+        int epoch = epochBefore(records, end);
+        if (epoch != leaderEpoch && guard.areEpochsRefuted()) {
+            epoch = NO_EPOCH;
+        }
         // The leader acknowledges DeleteRecords on the basis of this log start offset.
         return new Position(end, epoch, records.durableStartOffset());
+    }
+
+    /// Returns the epoch of the last record; an epoch without records is irrelevant.
+    private static int epochBefore(PartitionLog records, long end) {
+        return end > records.logStartOffset() ? records.epochs().epochForOffset(end - 1) : NO_EPOCH;
     }
 
     /// Returns the fetch size limit, capped at the segment size.
@@ -244,9 +258,12 @@ final class FollowedPartition {
                     if (records.isReadable() && isOutOfSequence(range, followed)) {
                         return NOTHING;
                     }
+                    if (records.isReadable() && range == null) {
+                        epochs.onEndValidated();
+                    }
                     boolean wasEmpty = followed.logEndOffset() == followed.logStartOffset();
                     AppendOutcome outcome =
-                            records.isReadable() ? appendTo(followed, records) : NOTHING;
+                            records.isReadable() ? appendTo(followed, data, records) : NOTHING;
                     if (!(outcome instanceof AppendOutcome.Rejected)) {
                         onAppended(followed, data, wasEmpty);
                     }
@@ -259,12 +276,11 @@ final class FollowedPartition {
         return range != null && range.fromOffset() != followed.logEndOffset();
     }
 
-    private AppendOutcome appendTo(PartitionLog followed, ByteBuf records) {
-        ByteBuf acceptable = epochs.acceptable(records);
-        return acceptable.isReadable()
-                ? followed.appendAsFollower(acceptable)
-                : new AppendOutcome.Rejected(
-                        ErrorCode.FENCED_LEADER_EPOCH, "the records are from a later leader epoch");
+    private AppendOutcome appendTo(PartitionLog followed, PartitionData data, ByteBuf records) {
+        long end = followed.logEndOffset();
+        ByteBuf acceptable =
+                epochs.acceptable(records, end, epochBefore(followed, end), data.highWatermark());
+        return acceptable.isReadable() ? followed.appendAsFollower(acceptable) : DEFERRED;
     }
 
     /// @return null if the leader epoch has ended or this instance is retired
@@ -310,7 +326,7 @@ final class FollowedPartition {
                         records.readableBytes(),
                         followed -> {
                             followed.truncateFullyAndStartAt(first);
-                            AppendOutcome outcome = appendTo(followed, records);
+                            AppendOutcome outcome = appendTo(followed, data, records);
                             onAppended(followed, data, true);
                             return outcome;
                         });
@@ -326,6 +342,19 @@ final class FollowedPartition {
                 && Math.max(partition.log().logStartOffset(), data.logStartOffset()) >= endOffset();
     }
 
+    /// Returns the offset of the leader's batch to compare before [#truncate], or -1 if the
+    /// divergence is plausible or the leader has committed no record after it.
+    long offsetToCompare(EpochEndOffset leaderEpochEnd, long leaderHighWatermark) {
+        PartitionLog followed = partition.log();
+        long offset = truncationOffset(followed, leaderEpochEnd);
+        long last = Math.min(followed.logEndOffset(), leaderHighWatermark) - 1;
+        boolean isSuspect =
+                isValidated
+                        || (offset < followed.highWatermark()
+                                && !partition.hasSeenUncleanElection());
+        return isSuspect && last >= offset ? last : -1;
+    }
+
     /// Truncates the part of this log that has diverged from the leader's, using leader epochs and
     /// never the high watermark (KIP-101). If the leader's epoch is unknown here, the next fetch
     /// tries an older epoch (KIP-279). Runs on a worker.
@@ -333,14 +362,24 @@ final class FollowedPartition {
     /// @param leaderEpochEnd the leader's largest epoch that does not exceed the epoch of the last
     ///   local record, and the end offset of that epoch on the leader
     /// @param leaderStart the leader's log start offset
-    /// @return whether the log changed
-    boolean truncate(EpochEndOffset leaderEpochEnd, long leaderStart) {
+    /// @param sample the leader's batch at [#offsetToCompare], or null
+    /// @return whether the [#position] changed
+    boolean truncate(EpochEndOffset leaderEpochEnd, long leaderStart, @Nullable BatchId sample) {
         Boolean changed =
                 change(
                         0,
                         followed -> {
                             long before = followed.logEndOffset();
-                            long offset = truncationOffset(followed, leaderEpochEnd);
+                            boolean wasRefuted = guard.areEpochsRefuted();
+                            long offset =
+                                    guard.agreedUntil(
+                                            leaderEpochEnd,
+                                            truncationOffset(followed, leaderEpochEnd),
+                                            sample,
+                                            isValidated);
+                            if (offset == before && guard.areEpochsRefuted()) {
+                                return !wasRefuted;
+                            }
                             log.info(
                                     "Truncating to offset {} from {} in partition {}: the log"
                                             + " diverged from the leader, whose epoch {} ends"
@@ -357,7 +396,11 @@ final class FollowedPartition {
                                 followed.truncateFullyAndStartAt(offset);
                                 return true;
                             }
-                            return followed.truncateTo(offset);
+                            boolean isCut = guard.truncate(offset, leaderStart);
+                            if (isCut) {
+                                guard.onObeyed(leaderEpochEnd);
+                            }
+                            return isCut;
                         });
         return changed != null && changed;
     }
@@ -397,7 +440,7 @@ final class FollowedPartition {
                                 followed.truncateFullyAndStartAt(leaderStart);
                                 return true;
                             }
-                            return end > leaderEnd && followed.truncateTo(leaderEnd);
+                            return end > leaderEnd && guard.truncate(leaderEnd, leaderStart);
                         });
         return changed != null && changed;
     }

@@ -4,12 +4,15 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.broker.replica.TruncationGuard.BatchId;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
 import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
@@ -18,6 +21,7 @@ import dev.odradek.wire.message.OffsetForLeaderEpochRequest;
 import dev.odradek.wire.message.OffsetForLeaderEpochRequest.OffsetForLeaderPartition;
 import dev.odradek.wire.message.OffsetForLeaderEpochRequest.OffsetForLeaderTopic;
 import dev.odradek.wire.message.OffsetForLeaderEpochResponse;
+import dev.odradek.wire.record.BatchScanner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -164,6 +168,58 @@ final class LeaderOffsetLookup {
                 } else {
                     query.failure = failure(Apis.LIST_OFFSETS, ErrorCode.of(found.errorCode()));
                 }
+            }
+        }
+    }
+
+    /// Fetches the leader's committed batch at `offset`. It does so as a consumer, because the
+    /// fetch of a follower would acknowledge the earlier records.
+    ///
+    /// @param onBatch receives null if the leader does not serve it, as without Read permission
+    /// @param onLeaderLost runs instead if the broker did not respond, or no longer leads
+    void batchAt(
+            FollowedPartition partition,
+            long offset,
+            Consumer<@Nullable BatchId> onBatch,
+            Runnable onLeaderLost) {
+        TopicPartition id = partition.partition().topicPartition();
+        var topic =
+                new FetchRequest.FetchTopic()
+                        .topic(id.topic())
+                        .topicId(partition.partition().topicId());
+        topic.partitions()
+                .add(
+                        new FetchRequest.FetchPartition()
+                                .partition(id.partition())
+                                .currentLeaderEpoch(partition.leaderEpoch())
+                                .fetchOffset(offset)
+                                .partitionMaxBytes(1));
+        channel.send(
+                Apis.FETCH,
+                _ -> new FetchRequest().maxBytes(1).topics(List.of(topic)),
+                settings.timeoutMs(),
+                outcome -> {
+                    if (outcome instanceof PeerOutcome.Responded<FetchResponse> responded) {
+                        onFetched(responded.response(), onBatch, onLeaderLost);
+                    } else {
+                        onLeaderLost.run();
+                    }
+                });
+    }
+
+    private static void onFetched(
+            FetchResponse response, Consumer<@Nullable BatchId> onBatch, Runnable onLeaderLost) {
+        FetchResponse.PartitionData data =
+                response.responses().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .findFirst()
+                        .orElseGet(FetchResponse.PartitionData::new);
+        switch (ErrorCode.of(data.errorCode())) {
+            case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH ->
+                    onLeaderLost.run();
+            default -> {
+                var scanner = new BatchScanner().over(FollowedPartition.records(data));
+                onBatch.accept(scanner.next() ? BatchId.of(scanner.batch()) : null);
             }
         }
     }

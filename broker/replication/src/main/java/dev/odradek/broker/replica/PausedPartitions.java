@@ -4,11 +4,15 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.replica.TruncationGuard.BatchId;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.epoch.EpochEndOffset;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +73,30 @@ final class PausedPartitions {
     void truncateOnWorker(FollowedPartition partition, BooleanSupplier change) {
         fetcher.exclude(partition);
         partition.io().writes().submit(loop, new Truncation(partition, change));
+    }
+
+    /// Handles a diverging epoch. If that would remove committed records, the leader's records are
+    /// compared first; see [TruncationGuard].
+    void truncateDiverged(
+            FollowedPartition partition,
+            EpochEndOffset leaderEpochEnd,
+            long leaderStart,
+            long leaderHighWatermark) {
+        Consumer<@Nullable BatchId> truncate =
+                sample -> {
+                    if (fetcher.isFollowed(partition)) {
+                        truncateOnWorker(
+                                partition,
+                                () -> partition.truncate(leaderEpochEnd, leaderStart, sample));
+                    }
+                };
+        long offset = partition.offsetToCompare(leaderEpochEnd, leaderHighWatermark);
+        if (offset < 0) {
+            truncate.accept(null);
+        } else {
+            fetcher.exclude(partition);
+            leader.batchAt(partition, offset, truncate, () -> pause(partition));
+        }
     }
 
     /// Pauses the partition for [FollowedPartition#mustFlushCopy]. The flush may take seconds, so

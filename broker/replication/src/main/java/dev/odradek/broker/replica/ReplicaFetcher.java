@@ -391,6 +391,9 @@ final class ReplicaFetcher
             // The leader epoch has ended, and the metadata that names the new leader is about to be
             // applied.
             paused.pause(partition);
+        } else if (outcome.equals(FollowedPartition.DEFERRED)) {
+            // Leaving the session discards the responses to earlier requests.
+            paused.pause(partition, 0);
         } else if (partition.beginsWithinBatch(data, outcome)) {
             charge(partition, append.sizeBytes, data.highWatermark());
             ByteBuf copy = Unpooled.copiedBuffer(append.last.records());
@@ -486,8 +489,8 @@ final class ReplicaFetcher
         var leaderEpochEnd =
                 new EpochEndOffset(
                         data.divergingEpoch().epoch(), data.divergingEpoch().endOffset());
-        long leaderStart = data.logStartOffset();
-        paused.truncateOnWorker(partition, () -> partition.truncate(leaderEpochEnd, leaderStart));
+        paused.truncateDiverged(
+                partition, leaderEpochEnd, data.logStartOffset(), data.highWatermark());
     }
 
     // --- Pausing and resuming partitions ---------------------------------------------------------

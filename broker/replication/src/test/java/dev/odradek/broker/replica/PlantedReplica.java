@@ -44,6 +44,19 @@ public final class PlantedReplica {
         }
     }
 
+    public static int noLastEpoch(PartitionLog followed, long end) {
+        return -1;
+    }
+
+    public static boolean anyLaterEpoch(
+            FetchedEpochs epochs, int epoch, int previous, long offset, long highWatermark) {
+        return epoch > previous && epoch <= epochs.leaderEpoch;
+    }
+
+    public static boolean truncateWithoutCopy(PartitionLog followed, long offset) {
+        return followed.truncateTo(offset);
+    }
+
     public static long sendOffset(FetchPosition position) {
         return position.sendOffset();
     }

@@ -136,6 +136,14 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
         return List.of(
                 new Simulation(seed -> new IsrSchedule(seed).run(), SEEDS_MAX, IN_ISR),
                 new Simulation(seed -> new CompactedCopySchedule(seed).run(), SEEDS_MAX, IN_COPIES),
+                new Simulation(
+                        seed -> new RewriteSchedule(seed).run(),
+                        SEEDS_MAX,
+                        PlantedDivergenceBugs.IN_REWRITES),
+                new Simulation(
+                        seed -> new WrongLeaderSchedule(seed).run(),
+                        SEEDS_MAX,
+                        PlantedDivergenceBugs.IN_TRUNCATIONS),
                 new Simulation(seed -> new PipelineSchedule(seed).run(), SEEDS_MAX, IN_PIPELINES));
     }
 }

@@ -49,6 +49,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Brokers 1 to 3, which replicate one topic in virtual time. The test drives the controller.
 final class ReplicaCluster {
@@ -75,6 +76,12 @@ final class ReplicaCluster {
 
     /// Corrupts the records that leaders send.
     Consumer<ByteBuf> corruption = _ -> {};
+
+    /// Sends records as `sendfile` does. If null, they are copied.
+    @Nullable SharedPages pages;
+
+    /// Whether leaders deny the fetches of consumers, as without Read permission.
+    boolean deniesConsumers;
 
     /// The time that a message takes between two brokers.
     long delayMs = 1;
@@ -376,6 +383,20 @@ final class ReplicaCluster {
         create(0, 1, 1, 2, 3);
         append(1, 0, "a");
         awaitReplicated(0, 1);
+    }
+
+    /// Returns the batches of all segments as hex dumps. Each batch must have one record.
+    List<String> batches(int id, int partition) throws IOException {
+        var log = replica(id, partition).log();
+        var batches = new ArrayList<String>();
+        for (long offset = log.logStartOffset(); offset < log.logEndOffset(); offset++) {
+            var slice = (LogSlice) log.read(offset, 1, ReadBound.LOG_END, true);
+            ByteBuf bytes = Unpooled.buffer();
+            slice.readInto(bytes);
+            slice.release();
+            batches.add(ByteBufUtil.hexDump(bytes));
+        }
+        return batches;
     }
 
     /// Returns the contents of the replica's log as a hex dump.

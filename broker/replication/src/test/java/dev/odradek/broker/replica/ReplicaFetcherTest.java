@@ -115,7 +115,7 @@ class ReplicaFetcherTest {
         cluster.tasks.runDue();
         follow(orders(0));
 
-        respond(0, batchesOfEpochs(0, 1, replacingEpoch, replacingEpoch));
+        respond(0, batchesOfEpochs(0, 1, replacingEpoch, replacingEpoch).highWatermark(1));
 
         assertThat(orders(0).log().latestEpoch()).isOne();
         assertThat(leader.offsets()).containsEntry(0, 2L);

@@ -16,6 +16,16 @@ class ReplicaScheduleTest {
     }
 
     @Test
+    void rewrittenResponsesLeaveNoTrace() {
+        Seeds.forEach(100, seed -> new RewriteSchedule(seed).run());
+    }
+
+    @Test
+    void followersKeepCommittedRecordsFromAWrongLeader() {
+        Seeds.forEach(50, seed -> new WrongLeaderSchedule(seed).run());
+    }
+
+    @Test
     void responsesInFlightSurviveFaults() {
         Seeds.forEach(10, seed -> new PipelineSchedule(seed).run());
     }

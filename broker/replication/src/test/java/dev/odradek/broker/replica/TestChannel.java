@@ -23,6 +23,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ final class TestChannel implements PeerChannel {
     private static final class Exchange {
         final Message request;
         final Consumer<@Nullable Message> done;
+        final List<Runnable> pageReads = new ArrayList<>();
         boolean hasArrived;
         boolean served;
         boolean isLost;
@@ -153,6 +155,12 @@ final class TestChannel implements PeerChannel {
 
     private void serve(Exchange exchange) {
         if (exchange.request instanceof FetchRequest fetch) {
+            if (cluster.deniesConsumers && fetch.replicaState().replicaId() < 0) {
+                respond(
+                        exchange,
+                        new FetchResponse().errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()));
+                return;
+            }
             if (cluster.oneRequestAtATime) {
                 fetch.unknownTaggedFields(List.of());
             }
@@ -166,7 +174,7 @@ final class TestChannel implements PeerChannel {
                             FetchAuthorization.ALLOW_ALL,
                             to.loop,
                             response -> {
-                                buffer(response);
+                                buffer(exchange, response);
                                 if (!exchange.isLost) {
                                     traffic.onSent(response);
                                 }
@@ -188,6 +196,9 @@ final class TestChannel implements PeerChannel {
                         + sizeBytes / cluster.bytesPerMs
                         + cluster.holdsResponsesMs;
         cluster.holdsResponsesMs = 0;
+        if (cluster.pages != null && sizeBytes > 0) {
+            busyUntilMs += cluster.pages.unreadMs(from.id);
+        }
         var _ =
                 from.loop.schedule(
                         busyUntilMs - nowMs + cluster.delayMs,
@@ -200,13 +211,14 @@ final class TestChannel implements PeerChannel {
                                 if (first.response instanceof FetchResponse fetch) {
                                     traffic.onReceived(fetch);
                                 }
+                                first.pageReads.forEach(Runnable::run);
                                 first.done.accept(first.response);
                             }
                             serveNext();
                         });
     }
 
-    private void buffer(FetchResponse response) {
+    private void buffer(Exchange exchange, FetchResponse response) {
         response.responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .forEach(data -> {
@@ -216,6 +228,9 @@ final class TestChannel implements PeerChannel {
                             slice.readInto(records);
                         } catch (IOException e) {
                             throw new AssertionError(e);
+                        }
+                        if (cluster.pages != null && !slice.isEmpty()) {
+                            exchange.pageReads.add(cluster.pages.send(to.disk, slice, records));
                         }
                         slice.release();
                         cluster.corruption.accept(records);

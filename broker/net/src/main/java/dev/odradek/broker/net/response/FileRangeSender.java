@@ -119,6 +119,7 @@ public final class FileRangeSender {
         if (nextPosition != loadedAt && !file.isResident(nextPosition, bytes)) {
             return null;
         }
+        records.onZeroCopy();
         references++;
         var chunk = new RecordsRegion(requireNonNull(file.channel()), this, nextPosition, bytes);
         nextPosition += bytes;

@@ -58,6 +58,9 @@ public final class PartitionGauges {
         metrics.add(REPLICAS + "IsrExpandsPerSec", meters.isrExpands());
         metrics.add(REPLICAS + "IsrShrinksPerSec", meters.isrShrinks());
         metrics.add(REPLICAS + "FailedIsrUpdatesPerSec", meters.failedIsrUpdates());
+        metrics.gauge(
+                "odradek.server:type=Replication,name=DisputedTruncations",
+                meters.disputedTruncations()::recentCount);
     }
 
     private void addPartitionGauges() {

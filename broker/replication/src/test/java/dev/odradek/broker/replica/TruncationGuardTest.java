@@ -1,0 +1,135 @@
+package dev.odradek.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.ReplicaConfig;
+import dev.odradek.log.epoch.EpochEndOffset;
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.sim.DiskCall;
+import dev.odradek.sim.DiskError;
+import dev.odradek.wire.record.RecordBatchView;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Tests broker 1 when its successor, broker 2, lacks its last record.
+class TruncationGuardTest {
+    private final ReplicaCluster cluster;
+
+    TruncationGuardTest() throws IOException {
+        cluster = new ReplicaCluster(1);
+        cluster.createWithOneRecord();
+        cluster.unreachable.add(1);
+        cluster.append(1, 0, "lost");
+    }
+
+    @Test
+    void keepsCommittedRecordsAndAlertsForAnHour() {
+        log().highWatermark(2);
+        failOver(LeaderRecoveryState.RECOVERED);
+
+        assertThat(keptFiles()).hasSize(1);
+        assertThat(alerts()).isOne();
+        cluster.tasks.runForMs(3_600_000);
+        assertThat(alerts()).isZero();
+    }
+
+    @Test
+    void deletesUncommittedRecords() {
+        failOver(LeaderRecoveryState.RECOVERED);
+
+        assertThat(keptFiles()).isEmpty();
+        assertThat(alerts()).isZero();
+    }
+
+    @Test
+    void deletesRecordsAfterAnUncleanElection() {
+        log().highWatermark(2);
+        failOver(LeaderRecoveryState.RECOVERING);
+
+        assertThat(keptFiles()).isEmpty();
+        assertThat(alerts()).isZero();
+    }
+
+    @Test
+    void deletesRecordsIfTheTopicPermitsUncleanElections() {
+        log().highWatermark(2);
+        cluster.node(1).config = LogConfig.defaults().with(new ReplicaConfig(1, true));
+        cluster.replica(1, 0).reconfigure(cluster.node(1).config);
+        failOver(LeaderRecoveryState.RECOVERED);
+
+        assertThat(keptFiles()).isEmpty();
+        assertThat(alerts()).isZero();
+    }
+
+    @Test
+    void lackOfSpaceForTheCopyDoesNotStallThePartition() {
+        log().highWatermark(2);
+        cluster.node(1)
+                .disk
+                .fail(
+                        DiskCall.WRITE,
+                        path -> path.toString().endsWith(".damaged"),
+                        1,
+                        DiskError.NO_SPACE);
+        failOver(LeaderRecoveryState.RECOVERED);
+
+        assertThat(keptFiles()).isEmpty();
+        assertThat(alerts()).isOne();
+    }
+
+    @Test
+    void keepsAllSegmentsIfTheLeaderEndsBeforeThem() {
+        PartitionLog log = log();
+        log.truncateFullyAndStartAt(10);
+        cluster.append(1, 0, "first");
+        log.roll();
+        cluster.append(1, 0, "second");
+        log.highWatermark(12);
+        failOver(LeaderRecoveryState.RECOVERED);
+
+        assertThat(keptFiles()).hasSize(2);
+    }
+
+    @Test
+    void epochsCountUntilTheRecordsAfterTheComparedBatchAreTruncated() {
+        var guard = new TruncationGuard(cluster.replica(1, 0), 2);
+        var report = new EpochEndOffset(0, 0);
+        int crc = new RecordBatchView().wrap(TestLogs.batch("a"), 0).crc();
+
+        assertThat(guard.agreedUntil(report, 0, new TruncationGuard.BatchId(1, 0, crc), false))
+                .isOne();
+        assertThat(guard.areEpochsRefuted()).isFalse();
+
+        guard.onObeyed(report);
+        assertThat(guard.areEpochsRefuted()).isTrue();
+    }
+
+    private void failOver(LeaderRecoveryState state) {
+        cluster.publish(ReplicaCluster.change(0, 2, 2).leaderRecoveryState(state.code()));
+        cluster.tasks.runDue();
+        cluster.append(2, 0, "b");
+        cluster.append(2, 0, "c");
+        cluster.unreachable.clear();
+        cluster.tasks.runForMs(3_000);
+        assertThat(cluster.registration(0).isr()).contains(1);
+        assertThat(log().highWatermark()).isEqualTo(3);
+    }
+
+    private PartitionLog log() {
+        return cluster.replica(1, 0).log();
+    }
+
+    private List<String> keptFiles() {
+        return cluster.node(1).disk.peekNames(log().directory()).stream()
+                .filter(name -> name.endsWith(".damaged"))
+                .toList();
+    }
+
+    private int alerts() {
+        return cluster.replica(1, 0).meters().broker().disputedTruncations().recentCount();
+    }
+}
