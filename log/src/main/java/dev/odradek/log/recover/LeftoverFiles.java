@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -186,27 +187,53 @@ public final class LeftoverFiles {
         return new RemainingFiles(segments, snapshots, orphans, fileNames);
     }
 
-    /// Deletes the segments that the swap file replaces.
+    /// Deletes the segments that the swap file replaces. If that is damaged, their records are kept
+    /// as [DamagedFiles].
     private void deleteReplaced(Name swap) throws IOException {
+        List<String> fileNames = disk.list(directory);
+        // No checksum covers a base offset, but a swap never reaches into the active segment.
+        NavigableSet<Long> later =
+                collectRemaining(fileNames).segments().tailSet(swap.offset(), false);
+        long offsetBound = later.isEmpty() ? Long.MAX_VALUE : later.last();
         long nextOffset = swap.offset() + 1;
+        boolean isIntact = true;
         try (DiskFile file = disk.open(path(swap), Disk.Access.READ)) {
             int size = (int) Math.min(Integer.MAX_VALUE, file.sizeBytes());
             try (var scan = new BatchFileScan(file, 0, size, BatchFileScan.SCAN_CHUNK_BYTES)) {
                 while (scan.next()) {
-                    nextOffset = scan.batch().nextOffset();
+                    long batchEnd = scan.batch().nextOffset();
+                    isIntact &= batchEnd >= nextOffset && batchEnd <= offsetBound;
+                    if (batchEnd > swap.offset() && batchEnd <= offsetBound) {
+                        nextOffset = batchEnd;
+                    }
                 }
             }
+            isIntact &= hasOnlyValidBatches(file, size);
         }
-        for (Name name : parse(disk.list(directory))) {
+        var damaged = new DamagedFiles(disk, directory, disk.lastModifiedMs(path(swap)));
+        for (Name name : parse(fileNames)) {
             boolean replaced =
                     name.suffix() == Suffix.NONE
                             && name.offset() >= swap.offset()
                             && name.offset() < nextOffset
                             && !(name.kind() == Kind.PRODUCER_SNAPSHOT
                                     && name.offset() == swap.offset());
-            if (replaced) {
+            if (replaced && !isIntact && name.kind() == Kind.LOG) {
+                damaged.move(path(name));
+            } else if (replaced) {
                 delete(name);
             }
+        }
+    }
+
+    private static boolean hasOnlyValidBatches(DiskFile file, int sizeBytes) throws IOException {
+        try (var scan = new BatchFileScan(file, 0, sizeBytes, BatchFileScan.SCAN_CHUNK_BYTES)) {
+            while (scan.next()) {
+                if (!scan.verify()) {
+                    return false;
+                }
+            }
+            return !scan.hasEndedEarly();
         }
     }
 
