@@ -22,7 +22,10 @@ final class CopyCandidates {
     }
 
     /// See [LogTiering#nextToCopy]. The caller holds the segments lock.
-    NextCopy next(long fromOffset) throws IOException {
+    ///
+    /// @param startOffset the durable log start offset. The epochs of the copy begin there, and so
+    ///   does a log that is restored from it
+    NextCopy next(long fromOffset, long startOffset) throws IOException {
         state.segmentsLock.checkHeld();
         TieringConfig config = state.config.tiering();
         if (!config.copies()) {
@@ -45,7 +48,8 @@ final class CopyCandidates {
         if (dueMs > nowMs) {
             return new NotYet(Reason.COPY_LAG, dueMs);
         }
-        LeaderEpochs epochs = state.epochs.truncateFromEnd(nextOffset);
+        LeaderEpochs epochs =
+                state.epochs.truncateFromStart(startOffset).truncateFromEnd(nextOffset);
         if (epochs.isEmpty()) {
             return new NotYet(Reason.NO_LEADER_EPOCH);
         }

@@ -85,7 +85,8 @@ public final class LogTiering {
         state.segmentsLock.lock();
         try {
             state.health.checkOpen();
-            return new CopyCandidates(state, flush).next(fromOffset);
+            return new CopyCandidates(state, flush)
+                    .next(fromOffset, startCheckpoint.durableOffset());
         } catch (IOException e) {
             throw state.health.failed("leasing the segment at offset " + fromOffset, e);
         } finally {

@@ -255,6 +255,11 @@ public enum Exemption {
             "Segments that __remote_log_metadata does not list after a permitted loss",
             "Their objects must stay in the bucket, and readers wait until the operator gives the records up"),
 
+    LOG_START_OUTLIVES_SEGMENT(
+            "NoOrphanedObjects",
+            "An object with a log start offset that arrived after its segment's manifest was deleted",
+            "Its writer removes it unless a request fails or the process exits. It has 12 bytes, and is never read"),
+
     TOPIC_DELETION_IN_SNAPSHOT(
             "NoOrphanedObjects",
             "The segments of a deleted topic, in a run with metadata snapshots",

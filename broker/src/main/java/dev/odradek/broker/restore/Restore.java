@@ -137,7 +137,8 @@ final class Restore {
                         .filter(each -> each.equals(plan) || each.lastCopiedMs() < 0)
                         .mapToInt(TopicPlan::unreadableSegments)
                         .sum();
-        if (plan.segments().findAny().isEmpty()) {
+        if (plan.segments().findAny().isEmpty()
+                && plan.partitions().values().stream().allMatch(each -> each.deletedUntil() == 0)) {
             report.failed(topic, "it has no complete, readable segment");
             return null;
         }

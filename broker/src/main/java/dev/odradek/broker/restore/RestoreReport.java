@@ -88,12 +88,15 @@ final class RestoreReport {
                             "Missing: offsets %d to %d"
                                     .formatted(gap.firstOffset(), gap.lastOffset()));
         }
+        if (plan.deletedUntil() > 0) {
+            out.println("    Deleted: the records before offset " + plan.deletedUntil());
+        }
         examples(
                 plan.superseded(),
                 copy ->
                         "Superseded by leader epoch %d: records up to offset %d of epoch %d, copied at %s"
                                 .formatted(
-                                        Lineage.lastEpoch(plan.segments().getLast()),
+                                        plan.lastEpoch(),
                                         copy.endOffset(),
                                         Lineage.lastEpoch(copy),
                                         Instant.ofEpochMilli(copy.eventTimestampMs())));

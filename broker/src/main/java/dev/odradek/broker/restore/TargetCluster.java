@@ -153,6 +153,11 @@ final class TargetCluster {
     void finish(TopicPlan plan) {
         await(() -> unready(plan));
         for (PartitionPlan partition : plan.partitions().values()) {
+            if (partition.lineage() != null && partition.deletedUntil() > 0) {
+                // A cluster that had recorded the segments earlier has restored all their records.
+                client.deleteRecordsBefore(
+                        plan.name(), partition.partition().partition(), partition.deletedUntil());
+            }
             if (!partition.openTransactions().isEmpty()) {
                 client.abortTransactions(
                         plan.name(), partition.partition().partition(), partition.endOffset());

@@ -62,6 +62,7 @@ class RestoreTest {
     private Path bucket;
     private BucketStore store;
     private long copies;
+    private RemoteSegment lastCopy;
     private LeaderEpochs epochs = LeaderEpochs.of(List.of(new EpochEntry(0, 0)));
 
     @BeforeEach
@@ -103,6 +104,7 @@ class RestoreTest {
         try (DiskFile records = disk.open(path, Disk.Access.READ)) {
             store.copy(segment, new Source(records, path, epochs));
         }
+        lastCopy = segment;
         return "%s/%s-%s/%d/%020d-%s"
                 .formatted(bucket, topic, topicId, partition, startOffset, segment.id());
     }
@@ -147,6 +149,26 @@ class RestoreTest {
 
     private String report() {
         return out.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void leavesOutDeletedRecords() throws Exception {
+        copy("orders", OLD, 0, 0);
+        String last = copy("orders", OLD, 0, 10);
+        store.markLogStart(lastCopy, 13);
+        assertThat(dryRun()).isTrue();
+        assertThat(report())
+                .contains("offsets 13 to 19 in 1 segment", "Deleted: the records before offset 13")
+                .doesNotContain("Missing", "incomplete");
+
+        store.markLogStart(lastCopy, 25);
+        assertThat(dryRun()).isTrue();
+        assertThat(report()).contains("starts empty", "Deleted: the records before offset 20");
+
+        Files.writeString(Path.of(last + ".odradek-start"), "13");
+        assertThat(dryRun()).isFalse();
+        assertThat(report()).contains("deleted records may reappear");
+        assertThat(dryRun("--skip-unreadable")).isTrue();
     }
 
     @Test

@@ -99,6 +99,8 @@ final class HealedTier {
         for (String key : store.keys()) {
             ViolationException.check(
                     names.contains(StoredSegments.nameOf(key))
+                            || Exemption.LOG_START_OUTLIVES_SEGMENT.appliesIf(
+                                    StoredSegments.isLogStart(key) && store.wasStoredAlone(key))
                             || Exemption.CATALOG_LOST.appliesIf(ledger.hasCatalogLost()),
                     NO_ORPHANS,
                     "the catalog does not know %s",

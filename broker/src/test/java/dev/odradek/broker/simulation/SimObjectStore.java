@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -26,6 +27,7 @@ final class SimObjectStore {
     private final Listener listener;
     private final SplittableRandom random;
     private final TreeMap<String, byte[]> objects = new TreeMap<>();
+    private final Set<String> storedAlone = new HashSet<>();
     private Consumer<String> notes = _ -> {};
     private int pendingEffects;
 
@@ -58,6 +60,11 @@ final class SimObjectStore {
 
     Set<String> keys() {
         return objects.keySet();
+    }
+
+    /// Whether an upload of the object took effect while its segment had no manifest.
+    boolean wasStoredAlone(String key) {
+        return storedAlone.contains(key);
     }
 
     /// Whether every request has taken effect, and none hangs.
@@ -100,6 +107,10 @@ final class SimObjectStore {
                     () -> {
                         notes.accept("store: has " + key);
                         objects.put(key, bytes);
+                        if (!objects.containsKey(
+                                StoredSegments.nameOf(key) + StoredSegments.MANIFEST)) {
+                            storedAlone.add(key);
+                        }
                         if (fault == Fault.ALTERED && bytes.length > 0) {
                             bytes[random.nextInt(bytes.length)] ^= 1;
                         } else {

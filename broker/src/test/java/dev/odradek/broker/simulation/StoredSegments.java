@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /// The segments whose objects are all in the simulated bucket, judged by their keys and manifests
 /// alone. A segment stops counting as soon as a node requests the deletion of one of its objects.
 final class StoredSegments implements SimObjectStore.Listener {
-    private static final String MANIFEST = ".rsm-manifest";
+    static final String MANIFEST = ".rsm-manifest";
     private static final int OBJECTS_PER_SEGMENT = 3;
     private static final int OFFSET_DIGITS = 20;
     private static final Pattern END_OFFSET = Pattern.compile("\"endOffset\"\\s*:\\s*(\\d+)");
@@ -51,6 +51,11 @@ final class StoredSegments implements SimObjectStore.Listener {
         return key.substring(0, key.lastIndexOf('.'));
     }
 
+    /// Whether the object has a log start offset, which readers of its segment do not need.
+    static boolean isLogStart(String key) {
+        return key.endsWith(".odradek-start");
+    }
+
     private static String prefixOf(PartitionId partition) {
         return partition.topic() + "-" + partition.topicId() + "/" + partition.partition() + "/";
     }
@@ -66,6 +71,9 @@ final class StoredSegments implements SimObjectStore.Listener {
 
     @Override
     public void onStored(String key, byte[] content) {
+        if (isLogStart(key)) {
+            return;
+        }
         Segment segment = segmentOf(key);
         segment.keys.add(key);
         if (key.endsWith(MANIFEST)) {
@@ -78,7 +86,7 @@ final class StoredSegments implements SimObjectStore.Listener {
     @Override
     public void onDeleting(String key) {
         Segment segment = segmentOf(key);
-        if (!segment.isDeleted) {
+        if (!segment.isDeleted && !isLogStart(key)) {
             segment.isDeleted = true;
             deletions++;
         }

@@ -129,6 +129,46 @@ class RestoreIT {
         }
     }
 
+    @Test
+    void leavesOutRecordsThatWereDeletedAfterTheLastCopy() throws IOException {
+        Path bucket = emptyBucket("deleted");
+        try (Node node = Node.create("deleted-old", settings(bucket))) {
+            node.format(Kind.ODRADEK).start(Kind.ODRADEK);
+            var topics = new Topics(node.bootstrap());
+            topics.create(
+                    ORDERS,
+                    1,
+                    Map.of(
+                            "remote.storage.enable",
+                            "true",
+                            "retention.ms",
+                            "-1",
+                            "internal.segment.bytes",
+                            "8192"));
+            LostCluster.write(node.bootstrap(), ORDERS, 0, "a", 20);
+            LostCluster.awaitCopied(topics, ORDERS, 0, 4);
+            topics.deleteRecords(ORDERS, 0, 3);
+            var _ =
+                    Await.until(
+                            "the upload of the log start offset",
+                            () -> objects(bucket).keySet(),
+                            files ->
+                                    files.stream()
+                                            .anyMatch(file ->
+                                                    file.toString().endsWith(".odradek-start")));
+            node.kill();
+        }
+        try (Node node = Node.create("deleted-new", settings(bucket))) {
+            node.format(Kind.ODRADEK).start(Kind.ODRADEK);
+            succeeded(LostCluster.restore(node, node.bootstrap()));
+            node.stop().start(Kind.ODRADEK);
+
+            assertThat(LostCluster.read(node.bootstrap(), ORDERS, 0))
+                    .extracting(Entry::offset)
+                    .startsWith(3L, 4L);
+        }
+    }
+
     /// The broker first has the wrong bucket, so the tool gives up before the topics are served.
     @Test
     void resumesAfterAFailureAndLeavesOtherTopicsAlone() throws IOException {

@@ -51,12 +51,9 @@ public record TieredLog(Path directory, long startOffset, long localStartOffset)
                     || !disk.isDirectory(directory)) {
                 continue;
             }
-            // The log start offset checkpoint and the leader epoch checkpoint may each lag behind a
-            // deletion of records, so use the higher offset.
-            long start =
-                    Math.max(
-                            checkpointed.getOrDefault(parsed.partition(), UNKNOWN),
-                            firstEpochStart(disk, directory));
+            // The leader epochs may have been rebuilt from the local segments alone.
+            Long listed = checkpointed.get(parsed.partition());
+            long start = listed != null ? listed : firstEpochStart(disk, directory);
             long localStart = firstSegmentStart(disk, directory);
             if (start != UNKNOWN && start < localStart) {
                 return new TieredLog(directory, start, localStart);

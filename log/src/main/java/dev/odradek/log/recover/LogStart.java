@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// but leader epochs are cut only at the log start offset, so they reach back at least that far.
 /// Source: Kafka 4.4.0 LogLoader.
 ///
-/// @param isListed whether the checkpoint lists the log
+/// @param isListed whether the checkpoint lists the log, or the manifest shows remote records
 /// @param stored from the checkpoint and the manifest, or 0
 /// @param marked [Mark#NONE] if the log has no mark
 public record LogStart(boolean isTiered, boolean isListed, long stored, long marked) {
@@ -46,7 +46,12 @@ public record LogStart(boolean isTiered, boolean isListed, long stored, long mar
             // back.
             stored = summary.logStartOffset();
         }
-        return new LogStart(isTiered, checkpointed != null, Math.max(0, stored), Mark.NONE);
+        // The leader epochs may have been rebuilt from the local segments alone.
+        boolean hadRemoteRecords =
+                summary != null
+                        && summary.logStartOffset() < summary.segments().getFirst().baseOffset();
+        return new LogStart(
+                isTiered, checkpointed != null || hadRemoteRecords, Math.max(0, stored), Mark.NONE);
     }
 
     LogStart withMark(long offset) {

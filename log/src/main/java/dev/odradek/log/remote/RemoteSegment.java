@@ -1,6 +1,7 @@
 package dev.odradek.log.remote;
 
 import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,24 @@ public record RemoteSegment(
                 next,
                 byBrokerId,
                 nowMs);
+    }
+
+    /// Returns this segment as a log that starts at `offset` would record it: without the leader
+    /// epochs of earlier records.
+    public RemoteSegment withEpochsFrom(long offset) {
+        return new RemoteSegment(
+                partition,
+                id,
+                startOffset,
+                endOffset,
+                maxTimestampMs,
+                sizeBytes,
+                LeaderEpochs.of(epochs).truncateFromStart(offset).entries(),
+                transactionIndexEmpty,
+                customMetadata,
+                state,
+                brokerId,
+                eventTimestampMs);
     }
 
     public RemoteSegment withCustomMetadata(@Nullable CustomMetadata other) {

@@ -133,6 +133,12 @@ public final class RemoteSegments {
         return segment.state() == SegmentState.DELETE_FINISHED ? others : others.plus(segment);
     }
 
+    /// Removes a segment without counting its records as [deleted][#deletedUntil].
+    public RemoteSegments without(Uuid id) {
+        RemoteSegment listed = byId.get(id);
+        return listed == null ? this : minus(listed);
+    }
+
     private RemoteSegments plus(RemoteSegment segment) {
         boolean isFinished = segment.state() == SegmentState.COPY_FINISHED;
         return new RemoteSegments(

@@ -56,14 +56,23 @@ public record TierCoverage(
     /// Returns the log start offset, advanced past the records that another leader is known to have
     /// deleted. Records that are merely absent from the metadata do not advance it.
     public long recordedStartOffset() {
+        return Math.clamp(segments.deletedUntil(), startOffset, firstRemoteOffset());
+    }
+
+    /// Returns the first offsets of the log if they have no leader epoch, no local record, no
+    /// finished copy and no recorded deletion; otherwise null. Either the log start offset is
+    /// outdated, or both the epochs and the metadata of these records are lost.
+    public @Nullable Gap unknownStart() {
+        if (hasAllEpochs()) {
+            return null;
+        }
         EpochEntry earliest = epochs.earliest();
-        // Offsets without an epoch, a local record or any remote segment are not part of the log.
         long firstKnown =
-                earliest == null
-                        ? localStartOffset
-                        : Math.min(earliest.startOffset(), localStartOffset);
-        return Math.clamp(
-                Math.max(segments.deletedUntil(), firstKnown), startOffset, firstRemoteOffset());
+                Math.min(
+                        earliest == null ? localStartOffset : earliest.startOffset(),
+                        firstRemoteOffset());
+        long recorded = recordedStartOffset();
+        return recorded < firstKnown ? new Gap(recorded, firstKnown - 1) : null;
     }
 
     /// Returns the first gap among the offsets `[fromOffset, untilOffset)`, or null. Costs O(log n)
@@ -110,11 +119,13 @@ public record TierCoverage(
     /// Whether the log has records that are only in remote storage, although the metadata shows
     /// neither a copy nor a deletion. The metadata is then more likely lost than the records.
     public boolean isMetadataMissing() {
-        // Epochs are cut only where the log start once was, so no record precedes the earliest.
-        EpochEntry earliest = epochs.earliest();
-        return !segments.hasHistory()
-                && earliest != null
-                && Math.max(startOffset, earliest.startOffset()) < localStartOffset;
+        return (!segments.hasHistory() && startOffset < localStartOffset) || unknownStart() != null;
+    }
+
+    /// Whether the log has unreadable offsets before its earliest leader epoch.
+    public boolean hasGapBeforeEpochs() {
+        return epochs.earliest() instanceof EpochEntry earliest
+                && firstGap(startOffset, earliest.startOffset()) != null;
     }
 
     /// Whether the epochs reach back to the log start. If they do not, segments that seem not to

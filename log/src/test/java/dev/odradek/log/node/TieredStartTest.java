@@ -155,6 +155,24 @@ final class TieredStartTest {
     }
 
     @Test
+    void rebuiltEpochsDoNotShowWhereTheLogStarts() throws IOException {
+        tiered.appendSegments(3);
+        tiered.log().maintenance().flush();
+        tiered.tier(9);
+        deleteWhileDown(tiered.log().directory().resolve(EpochCheckpoint.FILE_NAME));
+        tiered.start();
+        tiered.stop();
+        assertThat(TieredLog.find(tiered.node.disk.mount(), MovingNode.A, _ -> true)).isNotNull();
+        tiered.node
+                .disk
+                .mount()
+                .delete(MovingNode.A.resolve(OffsetCheckpoint.LOG_START.fileName()));
+        tiered.start();
+
+        assertThat(tiered.offsets()).containsExactly(0L, 10L, 30L);
+    }
+
+    @Test
     void logThatIsNotTieredStartsAtItsFirstSegment() throws IOException {
         tiered.configure(TieringConfig.DISABLED);
         tiered.appendSegments(3);

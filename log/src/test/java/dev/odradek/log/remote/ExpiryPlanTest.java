@@ -83,11 +83,11 @@ class ExpiryPlanTest {
     }
 
     @Test
-    void metadataIsMissingOnlyIfTheEpochsShowRemoteRecords() {
+    void metadataIsMissingEvenIfTheEpochsShowNoRemoteRecords() {
         var cut = LeaderEpochs.of(List.of(new EpochEntry(3, 20)));
 
         assertThat(new TierCoverage(of(), cut, 0, 30, 40).isMetadataMissing()).isTrue();
-        assertThat(new TierCoverage(of(), cut, 0, 20, 40).isMetadataMissing()).isFalse();
+        assertThat(new TierCoverage(of(), cut, 0, 20, 40).isMetadataMissing()).isTrue();
         assertThat(new TierCoverage(of(), cut, 30, 30, 40).isMetadataMissing()).isFalse();
     }
 

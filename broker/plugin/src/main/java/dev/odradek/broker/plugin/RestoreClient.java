@@ -61,6 +61,10 @@ public interface RestoreClient extends ClusterClient {
     /// Returns the end offsets of those partitions whose leaders respond within a few seconds.
     Map<Integer, Long> endOffsets(String topic, Set<Integer> partitions);
 
+    /// Advances the log start offset of a partition. Needs no permission to delete if it has
+    /// reached `offset`.
+    void deleteRecordsBefore(String topic, int partition, long offset);
+
     /// Aborts the open transactions of a partition that began before an offset.
     void abortTransactions(String topic, int partition, long beforeOffset);
 

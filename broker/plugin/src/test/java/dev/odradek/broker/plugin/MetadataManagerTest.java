@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -114,6 +116,35 @@ class MetadataManagerTest {
         await(leader.record(DELETED));
 
         assertThat(await(follower.latest(PARTITION)).hasHistory()).isFalse();
+    }
+
+    @Test
+    void shorterListingIsNoEvidenceOfADeletion() throws Exception {
+        SegmentCatalog follower = loaded(NEVER);
+        SegmentCatalog leader = managers.catalog(NEVER);
+        var next =
+                new RemoteSegment(
+                        PARTITION,
+                        new Uuid(4, 6),
+                        20,
+                        29,
+                        1_000,
+                        1,
+                        List.of(new EpochEntry(3, 20)),
+                        true,
+                        null,
+                        SegmentState.COPY_STARTED,
+                        1,
+                        2_000);
+        await(leader.record(SEGMENT));
+        await(leader.record(FINISHED));
+        await(leader.record(next));
+        assertThat(await(follower.latest(PARTITION)).all()).hasSize(2);
+        await(leader.record(DELETED));
+
+        RemoteSegments latest = await(follower.latest(PARTITION));
+        assertThat(latest.all()).containsExactly(next);
+        assertThat(latest.deletedUntil()).isZero();
     }
 
     @Test

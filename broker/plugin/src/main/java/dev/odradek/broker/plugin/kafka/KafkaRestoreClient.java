@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -162,6 +163,14 @@ final class KafkaRestoreClient extends KafkaClusterClient implements RestoreClie
             }
         }
         return offsets;
+    }
+
+    @Override
+    public void deleteRecordsBefore(String topic, int partition, long offset) {
+        var named = new TopicPartition(topic, partition);
+        if (offset(named, OffsetSpec.earliest()) < offset) {
+            get(admin.deleteRecords(Map.of(named, RecordsToDelete.beforeOffset(offset))).all());
+        }
     }
 
     @Override

@@ -92,20 +92,14 @@ final class MetadataManagerCalls implements AutoCloseable {
             if (segment.state() != SegmentState.DELETE_FINISHED) {
                 unlisted.remove(segment.id());
                 result = segment.equals(result.get(segment.id())) ? result : result.with(segment);
+            } else {
+                result = result.with(segment);
             }
         }
-        for (RemoteSegment segment : known.all()) {
-            if (unlisted.contains(segment.id())) {
-                result =
-                        result.with(
-                                segment.withState(
-                                        SegmentState.DELETE_FINISHED,
-                                        segment.brokerId(),
-                                        segment.eventTimestampMs()));
-            }
+        // A listing does not show whether absent segments were deleted or their metadata was lost.
+        for (var id : unlisted) {
+            result = result.without(id);
         }
-        // An empty listing does not show whether the segments were deleted or the metadata was
-        // lost.
         return result.isEmpty() ? RemoteSegments.EMPTY : result;
     }
 

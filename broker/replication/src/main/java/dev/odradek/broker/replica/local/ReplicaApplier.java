@@ -521,8 +521,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private static boolean hasForgottenTiering(PartitionLog existing, LogConfig config) {
         return !config.tiering().deleteOnDisable()
                 && !config.compaction().enabled()
-                && !InternalTopics.isInternal(existing.topicPartition().topic())
-                && existing.epochs().epochForOffset(existing.localStartOffset() - 1) >= 0;
+                && !InternalTopics.isInternal(existing.topicPartition().topic());
     }
 
     /// Must run before this broker leads a partition on the basis of `image`.

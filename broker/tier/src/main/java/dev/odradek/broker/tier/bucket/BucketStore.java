@@ -7,6 +7,7 @@ import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
+import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentSource;
 import dev.odradek.wire.codec.Uuid;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +124,26 @@ public final class BucketStore implements SegmentStore {
                                 }));
     }
 
+    @Override
+    public void markLogStart(RemoteSegment segment, long offset) throws StoreException {
+        SegmentKeys keys = keys(segment);
+        try {
+            new LogStartObjects(objects, settings).raise(keys, offset);
+        } catch (StoreException e) {
+            throw masked(e, keys.prefix());
+        }
+    }
+
+    /// Returns the highest offset of [#markLogStart] for a segment, or 0.
+    public long markedLogStart(RemoteSegment segment) throws StoreException {
+        SegmentKeys keys = keys(segment);
+        try {
+            return new LogStartObjects(objects, settings).read(keys);
+        } catch (StoreException e) {
+            throw masked(e, keys.prefix());
+        }
+    }
+
     /// Deletes the manifest first, so that it never describes missing objects.
     @Override
     public void delete(RemoteSegment segment) throws StoreException {
@@ -130,10 +152,31 @@ public final class BucketStore implements SegmentStore {
         try {
             objects.delete(List.of(keys.manifest()));
             objects.abortUploads(keys.log());
-            objects.delete(List.of(keys.log(), keys.indexes()));
+            objects.delete(List.of(keys.log(), keys.indexes(), keys.logStart()));
         } catch (StoreException e) {
             throw masked(e, keys.prefix());
         }
+    }
+
+    @Override
+    public Set<Uuid> copiesBefore(PartitionId partition, long offset) throws StoreException {
+        var found = new TreeSet<Uuid>();
+        try {
+            objects.forEachKey(
+                    keyPrefix() + SegmentKeys.directory(partition),
+                    key -> {
+                        ListedSegment object =
+                                ListedSegment.parse(key.substring(keyPrefix().length()));
+                        if (object != null
+                                && object.hasManifest()
+                                && object.startOffset() < offset) {
+                            found.add(object.id());
+                        }
+                    });
+        } catch (StoreException e) {
+            throw masked(e, keyPrefix());
+        }
+        return found;
     }
 
     /// Also reads one byte of a segment if there is one, because that is a separate permission.
@@ -181,6 +224,15 @@ public final class BucketStore implements SegmentStore {
     /// Lists the segments under a prefix, in any order. Ignores objects that are not in the layout.
     public void forEachSegment(String prefix, Consumer<ListedSegment> action)
             throws StoreException {
+        forEachSegment(prefix, action, _ -> {});
+    }
+
+    /// Like [#forEachSegment(String, Consumer)].
+    ///
+    /// @param onMarked receives the IDs of the segments that have a [#markedLogStart]
+    public void forEachSegment(
+            String prefix, Consumer<ListedSegment> action, Consumer<Uuid> onMarked)
+            throws StoreException {
         var incomplete = new LinkedHashMap<String, ListedSegment>();
         try {
             objects.forEachKey(
@@ -188,6 +240,10 @@ public final class BucketStore implements SegmentStore {
                     key -> {
                         ListedSegment object = ListedSegment.parse(key.substring(prefix.length()));
                         if (object == null) {
+                            return;
+                        }
+                        if (key.endsWith(SegmentKeys.LOG_START)) {
+                            onMarked.accept(object.id());
                             return;
                         }
                         String stem = key.substring(0, key.lastIndexOf('.'));

@@ -19,7 +19,7 @@ public record ListedSegment(
         boolean hasManifest) {
     private static final Pattern KEY =
             Pattern.compile(
-                    "([\\w.-]+)-([\\w-]{22})/(0|[1-9]\\d{0,9})/(\\d{20})-([\\w-]{22})(\\.log|\\.indexes|\\.rsm-manifest)");
+                    "([\\w.-]+)-([\\w-]{22})/(0|[1-9]\\d{0,9})/(\\d{20})-([\\w-]{22})(\\.log|\\.indexes|\\.rsm-manifest|\\.odradek-start)");
 
     public boolean isComplete() {
         return hasLog && hasIndexes && hasManifest;

@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of the three objects of a segment: `<prefix><path>` and a suffix.
+/// The keys of the objects of a segment: `<prefix><path>` and a suffix.
 ///
 /// @param path `<topic>-<topic ID>/<partition>/<start offset>-<segment ID>`, unless the custom
 ///   metadata says otherwise
@@ -25,19 +25,18 @@ record SegmentKeys(String prefix, String path) {
     static final String LOG = ".log";
     static final String INDEXES = ".indexes";
     static final String MANIFEST = ".rsm-manifest";
+    static final String LOG_START = ".odradek-start";
 
     /// Returns the keys under which a new copy is stored.
     static SegmentKeys of(String prefix, PartitionId partition, long startOffset, Uuid id) {
         return new SegmentKeys(
                 prefix,
-                String.format(
-                        Locale.ROOT,
-                        "%s-%s/%d/%020d-%s",
-                        partition.topic(),
-                        partition.topicId(),
-                        partition.partition(),
-                        startOffset,
-                        id));
+                directory(partition) + String.format(Locale.ROOT, "%020d-%s", startOffset, id));
+    }
+
+    /// Returns the part that the paths of a partition's segments have in common.
+    static String directory(PartitionId partition) {
+        return partition.topic() + "-" + partition.topicId() + "/" + partition.partition() + "/";
     }
 
     /// Returns these keys with the parts that a segment's custom metadata overrides. The metadata
@@ -103,5 +102,9 @@ record SegmentKeys(String prefix, String path) {
 
     String manifest() {
         return prefix + path + MANIFEST;
+    }
+
+    String logStart() {
+        return prefix + path + LOG_START;
     }
 }

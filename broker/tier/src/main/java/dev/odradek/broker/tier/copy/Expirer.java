@@ -35,6 +35,7 @@ final class Expirer {
     private final Set<Uuid> watchedCopies = new HashSet<>();
     private @Nullable Planned planned;
     private boolean isSecuring;
+    private long expiredUntil;
 
     // Metrics read this on other threads.
     private volatile long planningMs;
@@ -50,6 +51,11 @@ final class Expirer {
         return planningMs;
     }
 
+    /// Returns the log start offset that retention has last requested, or 0.
+    long expiredUntil() {
+        return expiredUntil;
+    }
+
     void update(TierCoverage coverage, long lastTieredOffset, List<RemoteSegment> orphans) {
         // A deposed leader may have deleted remote records after this one took over.
         long firstAvailable = Math.min(coverage.recordedStartOffset(), coverage.localStartOffset());
@@ -57,6 +63,7 @@ final class Expirer {
         if (firstAvailable > retainedFrom) {
             logStart.skipDeleted(firstAvailable);
         } else if (retainedFrom > coverage.startOffset()) {
+            expiredUntil = retainedFrom;
             logStart.raise(retainedFrom);
         }
         deleteObsolete(coverage, orphans);

@@ -1,9 +1,12 @@
 package dev.odradek.broker.tier.copy;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.tier.copy.UnlistedRecords.Finding;
 import dev.odradek.log.LogTiering;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.TierCoverage;
+import dev.odradek.log.remote.TierCoverage.Gap;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,13 +19,16 @@ final class Leader implements Role {
     private final Term term;
     private final Copier copier;
     private final LogStart logStart;
+    private final StoredLogStart storedStart;
     private final Expirer expirer;
     private final EpochRecovery epochRecovery;
     private final Discrepancies discrepancies;
+    private final UnlistedRecords unlisted;
     private final LeaderGauges gauges;
     private boolean isLoaded;
     private boolean isSuspended;
     private boolean hasReportedConfig;
+    private boolean hasReportedEpochs;
     private long lastTieredOffset = -1;
     // The log start offset of the previous leader, as far as the catalog shows it.
     private long inheritedStartOffset;
@@ -31,9 +37,11 @@ final class Leader implements Role {
         this.term = term;
         this.copier = new Copier(term);
         this.logStart = new LogStart(term);
+        this.storedStart = new StoredLogStart(term);
         this.expirer = new Expirer(term, logStart);
         this.epochRecovery = new EpochRecovery(term);
         this.discrepancies = new Discrepancies(term);
+        this.unlisted = new UnlistedRecords(term);
         this.gauges = new LeaderGauges(term, expirer);
         term.context().metrics().add(gauges);
         term.work().whenLoaded(term::isCurrent, this::onLoaded);
@@ -55,11 +63,14 @@ final class Leader implements Role {
             return;
         }
         TierCoverage coverage = term.coverage(segments);
+        if (epochRecovery.startIfNeeded(coverage)) {
+            return;
+        }
         if (term.log().config().tiering().isUnknown()) {
             keepWithoutConfig(coverage);
             return;
         }
-        if (epochRecovery.startIfNeeded(coverage)) {
+        if (isCorrectingStart(coverage)) {
             return;
         }
         discrepancies.update(coverage);
@@ -79,8 +90,37 @@ final class Leader implements Role {
         LogTiering tiering = term.log().tiering();
         tiering.tieredUpTo(coverage.lastTieredOffset(lastTieredOffset), coverage.epochs());
         lastTieredOffset = tiering.lastTieredOffset();
+        storedStart.update(coverage, expirer.expiredUntil());
         expirer.update(coverage, lastTieredOffset, discrepancies.orphans());
-        copier.update();
+        copyUnlessEpochsAreMissing(coverage);
+    }
+
+    /// A copy carries the epochs of the whole log, and a restore takes any earlier segment for
+    /// deleted.
+    private void copyUnlessEpochsAreMissing(TierCoverage coverage) {
+        if (!coverage.hasGapBeforeEpochs()) {
+            copier.update();
+        } else if (!hasReportedEpochs) {
+            hasReportedEpochs = true;
+            log.error(
+                    "Suspending tiered storage for {}: this replica lacks the leader epochs of its first remote records, and a restore from new copies would omit them. No segments are copied until you elect another replica, repair the metadata or give up these records",
+                    term.id());
+        }
+    }
+
+    /// Raises an outdated log start offset once the store confirms that this skips no record.
+    ///
+    /// @return whether that is in progress
+    private boolean isCorrectingStart(TierCoverage coverage) {
+        Gap unknown = coverage.unknownStart();
+        if (unknown == null) {
+            return false;
+        }
+        Finding finding = unlisted.find(unknown, coverage.segments());
+        if (finding == Finding.ABSENT) {
+            logStart.skipDeleted(unknown.lastOffset() + 1);
+        }
+        return finding == Finding.ABSENT || finding == Finding.PENDING;
     }
 
     /// Handles a log that starts before its local segments although its topic is not tiered. If
@@ -89,9 +129,15 @@ final class Leader implements Role {
         if (coverage.startOffset() == coverage.localStartOffset()) {
             return;
         }
-        if (coverage.segments().finishedCount() == 0) {
+        var offsets = new Gap(coverage.startOffset(), coverage.localStartOffset() - 1);
+        Finding finding =
+                coverage.segments().finishedCount() > 0
+                        ? Finding.STORED
+                        : unlisted.find(offsets, coverage.segments());
+        // Without any sign of tiering, the topic must work as it does on a broker without a store.
+        if (finding == Finding.ABSENT || finding == Finding.UNKNOWN) {
             logStart.raise(coverage.localStartOffset());
-        } else if (!hasReportedConfig) {
+        } else if (finding == Finding.STORED && !hasReportedConfig) {
             hasReportedConfig = true;
             log.error(
                     "Offsets {} to {} of {} are only in remote storage, but the topic's config neither"
@@ -105,23 +151,30 @@ final class Leader implements Role {
     }
 
     /// Raising the log start offset would lose the remote records for good, even if the metadata is
-    /// repaired. Copying stops too: the repaired metadata would lack the new copies.
+    /// repaired. Copying stops too: the repaired metadata would lack the new copies, and a restore
+    /// would start with the first leader epoch that they have.
     private void suspend(TierCoverage coverage) {
         lastTieredOffset = -1;
         term.log().tiering().tieredUpTo(lastTieredOffset);
         if (!isSuspended) {
             isSuspended = true;
+            Gap missing =
+                    Objects.requireNonNull(
+                            coverage.segments().hasHistory()
+                                    ? coverage.unknownStart()
+                                    : coverage.firstGap());
             log.error(
                     "Suspending tiered storage for {}: offsets {} to {} are only in remote storage,"
-                            + " but the remote log metadata has no segment of the partition. They"
+                            + " but the remote log metadata has no segment of {}. They"
                             + " cannot be read, and no segments are copied. Check whether"
                             + " remote.log.metadata.manager.class.name or its settings were"
                             + " changed, or the metadata was deleted. To give up these records,"
                             + " run kafka-delete-records.sh with offset {}",
                     term.id(),
-                    coverage.startOffset(),
-                    coverage.localStartOffset() - 1,
-                    coverage.localStartOffset());
+                    missing.firstOffset(),
+                    missing.lastOffset(),
+                    coverage.segments().hasHistory() ? "these offsets" : "the partition",
+                    missing.lastOffset() + 1);
         }
     }
 

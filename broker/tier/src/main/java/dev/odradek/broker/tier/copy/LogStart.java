@@ -46,8 +46,7 @@ final class LogStart {
         if (!isRaising) {
             log.warn(
                     "Raising the log start offset of {} from {} to {}, because the remote log"
-                            + " metadata lists no earlier records. Another leader has deleted them,"
-                            + " unless both that metadata and this log's leader-epoch-checkpoint were lost",
+                            + " metadata lists no earlier records. Another leader has deleted them",
                     term.id(),
                     term.log().logStartOffset(),
                     offset);

@@ -11,6 +11,7 @@ import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,9 @@ public final class BucketSurvey {
     /// The first prefix under which each segment is complete, by segment ID.
     private final Map<Uuid, String> prefixes = new HashMap<>();
 
+    /// The IDs of the segments with which a log start offset is stored.
+    private final Set<Uuid> marked = new HashSet<>();
+
     /// The listed segments by topic name, topic ID and partition.
     private final SortedMap<String, Map<Uuid, SortedMap<Integer, List<ListedSegment>>>> listed =
             new TreeMap<>();
@@ -56,7 +60,7 @@ public final class BucketSurvey {
         var searched = new LinkedHashSet<>(scope.otherPrefixes());
         searched.addFirst(store.keyPrefix());
         for (String prefix : searched) {
-            store.forEachSegment(prefix, segment -> add(prefix, segment));
+            store.forEachSegment(prefix, segment -> add(prefix, segment), marked::add);
         }
     }
 
@@ -128,26 +132,39 @@ public final class BucketSurvey {
         return CompletableFuture.allOf(manifests.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(_ ->
                         download(
-                                () -> {
-                                    List<Manifest> read =
-                                            manifests.stream()
-                                                    .map(CompletableFuture::resultNow)
-                                                    .toList();
-                                    return PartitionPlan.of(
-                                            segments.getFirst().partition(),
-                                            read.stream()
-                                                    .flatMap(each ->
-                                                            Stream.ofNullable(each.segment()))
-                                                    .filter(this::isInScope)
-                                                    .toList(),
-                                            segments.size() - read.size(),
-                                            read.stream()
-                                                    .flatMap(each ->
-                                                            Stream.ofNullable(each.problem()))
-                                                    .toList(),
-                                            head -> LogStateReader.atEnd(store, head));
-                                },
+                                () ->
+                                        plan(
+                                                segments,
+                                                manifests.stream()
+                                                        .map(CompletableFuture::resultNow)
+                                                        .toList()),
                                 firstFailure));
+    }
+
+    private PartitionPlan plan(List<ListedSegment> segments, List<Manifest> read)
+            throws StoreException {
+        List<RemoteSegment> copies =
+                read.stream().flatMap(each -> Stream.ofNullable(each.segment())).toList();
+        var problems =
+                new ArrayList<>(
+                        read.stream().flatMap(each -> Stream.ofNullable(each.problem())).toList());
+        var logStarts = new HashMap<RemoteSegment, Long>();
+        for (RemoteSegment copy : copies) {
+            if (marked.contains(copy.id())) {
+                try {
+                    logStarts.put(copy, store.markedLogStart(copy));
+                } catch (StoreException e) {
+                    problems.add(PartitionPlan.describeUnreadable(e));
+                }
+            }
+        }
+        return PartitionPlan.of(
+                segments.getFirst().partition(),
+                copies.stream().filter(this::isInScope).toList(),
+                logStarts,
+                segments.size() - read.size(),
+                problems,
+                head -> LogStateReader.atEnd(store, head));
     }
 
     private boolean isInScope(RemoteSegment copy) {

@@ -13,8 +13,8 @@ import java.util.List;
 ///
 /// @param segments in offset order; never empty
 /// @param startOffset the first offset of the log, which may lie within the first segment
-/// @param logStartOffset the log start offset at the time of the last copy. The offsets from there
-///   to `startOffset` were deleted later, or their segments were not found
+/// @param logStartOffset the last log start offset that the bucket shows. The offsets from there to
+///   `startOffset` were deleted later, or their segments were not found
 public record Lineage(List<CountedSegment> segments, long startOffset, long logStartOffset) {
     /// Orders segments by the state of the log at their end. The greatest is the *head*, whose
     /// epochs define the lineage. A later epoch wins over a higher offset, because its leader
@@ -27,15 +27,15 @@ public record Lineage(List<CountedSegment> segments, long startOffset, long logS
     /// Offsets that no segment has, inclusive.
     public record Gap(long firstOffset, long lastOffset) {}
 
-    /// @param epochs the epochs stored with the head. They begin at the log start offset of the
-    ///   last deletion of segments, so records that only DeleteRecords has removed since then
-    ///   return
+    /// @param epochs the epochs stored with the head, from the log start offset on
     static Lineage of(RemoteSegments copies, LeaderEpochs epochs) {
         long logStartOffset = epochs.entries().getFirst().startOffset();
         var chain = new ArrayList<CountedSegment>();
         copies.from(logStartOffset, epochs).forEach(chain::add);
-        return new Lineage(
-                chain, Math.max(logStartOffset, chain.getFirst().startOffset()), logStartOffset);
+        RemoteSegment first = chain.getFirst().segment();
+        // The epochs of a segment omit its deleted records.
+        long firstOffset = Math.max(first.startOffset(), first.epochs().getFirst().startOffset());
+        return new Lineage(chain, Math.max(logStartOffset, firstOffset), logStartOffset);
     }
 
     /// Returns the leader epoch of a segment's last record.

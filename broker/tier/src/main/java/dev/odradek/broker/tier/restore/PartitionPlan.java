@@ -6,6 +6,7 @@ import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.producer.ProducerSnapshot;
+import dev.odradek.log.remote.CountedSegment;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
@@ -13,12 +14,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The restorable content of a bucket for one partition.
 ///
-/// @param lineage null if no segment is usable
+/// @param lineage null if no segment is usable, or all records were deleted
 /// @param segments the segments to record: the lineage and its head
 /// @param superseded the copies that end with records of another history, most recent first
 /// @param producers the producer state at the end of the lineage
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// @param unused the number of readable copies that are not in `segments`
 /// @param unreadable one message for each segment that is damaged or cannot be decrypted
 /// @param lastCopiedMs the time of the latest readable copy in epoch ms, or -1
+/// @param deletedUntil the log start offset that a leader has stored with a segment, or 0
+/// @param lastEpoch the leader epoch of the last record, even if that was deleted, or 0
 public record PartitionPlan(
         PartitionId partition,
         @Nullable Lineage lineage,
@@ -35,7 +39,9 @@ public record PartitionPlan(
         int incomplete,
         int unused,
         List<String> unreadable,
-        long lastCopiedMs) {
+        long lastCopiedMs,
+        long deletedUntil,
+        int lastEpoch) {
     /// Downloads the state at the end of a segment.
     @FunctionalInterface
     interface States {
@@ -44,11 +50,13 @@ public record PartitionPlan(
 
     /// Chooses the most recent copy whose state can be read, and the copies that precede it.
     ///
+    /// @param logStarts the log start offsets that are stored with some of the copies
     /// @param unreadable the messages about the copies whose manifest could not be read
     /// @throws StoreException if the store is unavailable
     static PartitionPlan of(
             PartitionId partition,
             List<RemoteSegment> copies,
+            Map<RemoteSegment, Long> logStarts,
             int incomplete,
             List<String> unreadable,
             States states)
@@ -62,14 +70,22 @@ public record PartitionPlan(
             RemoteSegment head = candidates.getLast();
             try {
                 LogState state = states.atEnd(head);
-                Lineage lineage = Lineage.of(RemoteSegments.of(candidates), state.epochs());
+                long deletedUntil = deletedUntil(logStarts, state);
+                Lineage lineage = null;
                 var chosen = new LinkedHashSet<RemoteSegment>();
-                lineage.segments().forEach(counted -> chosen.add(counted.segment()));
-                chosen.add(head);
+                if (deletedUntil <= head.endOffset()) {
+                    lineage =
+                            Lineage.of(
+                                    RemoteSegments.of(candidates),
+                                    state.epochs().truncateFromStart(deletedUntil));
+                    lineage.segments().forEach(counted -> chosen.add(counted.segment()));
+                    chosen.add(head);
+                }
                 return new PartitionPlan(
                         partition,
                         lineage,
-                        List.copyOf(chosen),
+                        // The leader derives its log start offset from the recorded epochs.
+                        chosen.stream().map(each -> each.withEpochsFrom(deletedUntil)).toList(),
                         candidates.reversed().stream()
                                 .filter(copy -> diverges(copy, state.epochs()))
                                 .toList(),
@@ -77,7 +93,9 @@ public record PartitionPlan(
                         incomplete,
                         candidates.size() - chosen.size(),
                         problems,
-                        lastCopiedMs);
+                        lastCopiedMs,
+                        deletedUntil,
+                        Lineage.lastEpoch(head));
             } catch (StoreException e) {
                 problems.add(describeUnreadable(e));
                 candidates.removeLast();
@@ -92,7 +110,21 @@ public record PartitionPlan(
                 incomplete,
                 0,
                 problems,
-                lastCopiedMs);
+                lastCopiedMs,
+                0,
+                0);
+    }
+
+    /// A stored log start offset applies only as far as its segment belongs to the restored log.
+    private static long deletedUntil(Map<RemoteSegment, Long> logStarts, LogState state) {
+        long offset = 0;
+        for (var stored : logStarts.entrySet()) {
+            if (CountedSegment.of(stored.getKey(), state.epochs())
+                    instanceof CountedSegment counted) {
+                offset = Math.max(offset, Math.min(stored.getValue(), counted.lastOffset() + 1));
+            }
+        }
+        return Math.min(offset, state.nextOffset());
     }
 
     private static boolean diverges(RemoteSegment copy, LeaderEpochs epochs) {
@@ -131,7 +163,7 @@ public record PartitionPlan(
     public List<Long> openTransactions() {
         return producers.stream()
                 .map(ProducerEntry::transactionFirstOffset)
-                .filter(offset -> offset >= 0)
+                .filter(offset -> offset >= 0 && lineage != null)
                 .sorted()
                 .toList();
     }

@@ -6,6 +6,7 @@ import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicRestore;
 import dev.odradek.wire.codec.Uuid;
 import java.util.SortedMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The restorable content of a bucket for one incarnation of a topic.
@@ -42,7 +43,11 @@ public record TopicPlan(String name, Uuid id, SortedMap<Integer, PartitionPlan> 
     /// Returns the first stage of the topic's restore.
     public TopicRestore restore() {
         int lastEpoch =
-                segments().mapToInt(segment -> segment.epochs().getLast().epoch()).max().orElse(0);
+                IntStream.concat(
+                                segments().mapToInt(Lineage::lastEpoch),
+                                partitions.values().stream().mapToInt(PartitionPlan::lastEpoch))
+                        .max()
+                        .orElse(0);
         long lastProducerId =
                 partitions.values().stream()
                         .flatMap(partition -> partition.producers().stream())

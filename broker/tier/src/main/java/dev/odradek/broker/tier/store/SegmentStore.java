@@ -2,10 +2,13 @@ package dev.odradek.broker.tier.store;
 
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
+import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentSource;
+import dev.odradek.wire.codec.Uuid;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Holds the records and indexes of remote segments. The counterpart of Kafka's
@@ -45,8 +48,21 @@ public interface SegmentStore extends AutoCloseable {
     /// @throws StoreException of kind `NOT_FOUND` if the segment has no such index
     byte[] index(RemoteSegment segment, IndexType type) throws StoreException;
 
+    /// Stores with a finished copy that its log starts at `offset` or later, for a restore. Does
+    /// nothing if the store has no place for that.
+    default void markLogStart(RemoteSegment segment, long offset) throws StoreException {}
+
     /// Deletes all objects of a segment. Succeeds if some or all of them do not exist.
     void delete(RemoteSegment segment) throws StoreException;
+
+    /// Returns the IDs of a partition's complete copies that start below `offset`, whether or not a
+    /// catalog lists them.
+    ///
+    /// @return null if the store cannot be listed
+    default @Nullable Set<Uuid> copiesBefore(PartitionId partition, long offset)
+            throws StoreException {
+        return null;
+    }
 
     /// Checks that the store can be reached with the configured credentials, without modifying it.
     /// Does nothing if the store offers no such test.

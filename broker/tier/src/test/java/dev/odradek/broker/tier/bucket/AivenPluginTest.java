@@ -154,6 +154,24 @@ class AivenPluginTest {
         }
     }
 
+    @Test
+    void pluginIgnoresAStoredLogStart() throws Exception {
+        Map<String, String> config = config(Encoding.PLAIN);
+        try (var local = segment(0, 100);
+                BucketStore store = builtIn(config);
+                RemoteStorageManager plugin = plugin(config)) {
+            RemoteSegment stored = local.segment().withCustomMetadata(copy(plugin, local));
+            store.markLogStart(stored, 1);
+
+            assertThat(readAll(plugin.fetchLogSegment(toKafka(stored), 0)))
+                    .isEqualTo(local.bytes());
+            plugin.deleteLogSegmentData(toKafka(stored));
+            var listed = new ArrayList<ListedSegment>();
+            store.forEachSegment(store.keyPrefix(), listed::add);
+            assertThat(listed).isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"cluster/a-", "rehearsal/"})
     void bothReadABorrowedSegment(String ownPrefix) throws Exception {

@@ -128,7 +128,7 @@ class BucketStoreTest {
                             "get .indexes",
                             "delete .rsm-manifest",
                             "abort .log",
-                            "delete .log .indexes");
+                            "delete .log .indexes .odradek-start");
             assertThat(objects.objects).isEmpty();
             failure(Kind.NOT_FOUND, () -> store.alignmentBytes(local.segment()));
         }
@@ -402,5 +402,41 @@ class BucketStoreTest {
             var _ = store.copy(local.segment(), local);
         }
         assertThatThrownBy(store::probe).hasMessage("denied");
+    }
+
+    @Test
+    void keepsTheHighestLogStartAndNoneForADeletedSegment() throws Exception {
+        try (var local = LocalSegment.create(directory, 0, 100)) {
+            BucketStore store = objects.store(Encoding.PLAIN.settings(directory));
+            RemoteSegment segment = local.segment();
+            store.copy(segment, local);
+            assertThat(store.markedLogStart(segment)).isZero();
+            store.markLogStart(segment, 5);
+            store.markLogStart(segment, 3);
+            assertThat(store.markedLogStart(segment)).isEqualTo(5);
+
+            objects.content(".odradek-start")[7] ^= 2;
+            failure(Kind.DAMAGED, () -> store.markedLogStart(segment));
+            store.markLogStart(segment, 5);
+            assertThat(store.markedLogStart(segment)).isEqualTo(5);
+
+            store.delete(segment);
+            assertThat(objects.objects).isEmpty();
+            store.markLogStart(segment, 6);
+            assertThat(objects.objects).isEmpty();
+        }
+    }
+
+    @Test
+    void listsTheCopiesBeforeAnOffset() throws Exception {
+        try (var local = LocalSegment.create(directory, 10, 100)) {
+            BucketStore store =
+                    objects.store(Encoding.PLAIN.settings(directory), "key.prefix=a/b-");
+            RemoteSegment segment = local.segment();
+            store.copy(segment, local);
+
+            assertThat(store.copiesBefore(segment.partition(), 10)).isEmpty();
+            assertThat(store.copiesBefore(segment.partition(), 11)).containsExactly(segment.id());
+        }
     }
 }

@@ -20,9 +20,16 @@ final class CatalogLossSchedule {
     /// catalog lists.
     static final NamedInvariant ONLY_COPY_KEPT = NamedInvariant.of("OnlyCopyKept");
 
+    /// The log starts no later than clients have requested, even without its leader epochs.
+    static final NamedInvariant START_KEPT = NamedInvariant.of("LogStartKept");
+
+    /// Once the catalog is repaired, the store has the log start offset if it has earlier records.
+    static final NamedInvariant DELETION_STORED = NamedInvariant.of("DeletionStored");
+
     private static final int STEPS = 60;
 
     private final SplittableRandom random;
+    private final SplittableRandom epochLosses;
     private final CopyFixture broker = CopyFixture.leader();
     private final Map<Uuid, RemoteSegment> everListed = new HashMap<>();
     private final List<RemoteSegment> lost = new ArrayList<>();
@@ -30,6 +37,7 @@ final class CatalogLossSchedule {
 
     CatalogLossSchedule(long seed) {
         random = new SplittableRandom(seed);
+        epochLosses = new SplittableRandom(~seed);
     }
 
     void run() {
@@ -38,6 +46,25 @@ final class CatalogLossSchedule {
             broker.tasks.runDue();
             check();
         }
+        broker.openCatalog();
+        repair();
+        broker.tasks.runForMs(3 * CopyFixture.SETTLE_MS);
+        check();
+        checkDeletionStored();
+    }
+
+    private void checkDeletionStored() {
+        boolean hasDeletedRecords =
+                broker.segments().stream()
+                        .anyMatch(each ->
+                                each.state() == SegmentState.COPY_FINISHED
+                                        && each.startOffset() < deletedUntil);
+        ViolationException.check(
+                !hasDeletedRecords || broker.store.logStarts().contains(deletedUntil),
+                DELETION_STORED,
+                "the store has %s, but not the log start offset %d",
+                broker.segments(),
+                deletedUntil);
     }
 
     private void step() {
@@ -56,7 +83,8 @@ final class CatalogLossSchedule {
         }
     }
 
-    /// Loses both records of some finished copies, or only the second.
+    /// Loses both records of some finished copies, or only the second. The log may lose their
+    /// epochs too.
     private void loseRecords() {
         RemoteSegments left = RemoteSegments.EMPTY;
         for (RemoteSegment segment : broker.segments()) {
@@ -75,6 +103,9 @@ final class CatalogLossSchedule {
             }
         }
         broker.catalog.replace(CopyFixture.ID, left);
+        if (epochLosses.nextBoolean()) {
+            broker.loseRemoteEpochs();
+        }
     }
 
     private void repair() {
@@ -92,6 +123,12 @@ final class CatalogLossSchedule {
     }
 
     private void check() {
+        ViolationException.check(
+                broker.log().logStartOffset() <= deletedUntil,
+                START_KEPT,
+                "%s starts after offset %d",
+                broker.log(),
+                deletedUntil);
         broker.segments().forEach(segment -> everListed.put(segment.id(), segment));
 
         var stored = new BitSet();

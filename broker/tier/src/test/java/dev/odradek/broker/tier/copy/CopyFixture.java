@@ -51,6 +51,7 @@ import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
@@ -371,6 +372,20 @@ final class CopyFixture {
     void deleteLocalCopies() {
         configure("local.retention.bytes", 0);
         log().maintenance().applyRetention();
+    }
+
+    /// Leaves only the leader epochs that a restart without their checkpoint would rebuild.
+    void loseRemoteEpochs() {
+        var epochs = log().epochs();
+        assertThat(
+                        log().tiering()
+                                .extendEpochs(
+                                        epochs, epochs.truncateFromStart(log().localStartOffset())))
+                .isTrue();
+    }
+
+    void deleteRecords(long offset) {
+        assertThat(partition(0).deleteRecordsBefore(offset, _ -> {})).isEqualTo(ErrorCode.NONE);
     }
 
     long lastTieredOffset() {

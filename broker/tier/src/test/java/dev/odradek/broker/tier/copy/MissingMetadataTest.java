@@ -5,14 +5,21 @@ import static dev.odradek.broker.tier.copy.CopyFixture.SEGMENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.fixture.CapturedLog;
+import dev.odradek.broker.tier.store.StoreException.Kind;
+import dev.odradek.broker.tier.store.StoreHealth.Operation;
+import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.remote.IndexType;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.ErrorCode;
+import java.util.Map;
 import java.util.logging.Level;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A leader whose offsets 0 to 19 are only in remote storage, and whose catalog does not list them.
@@ -186,5 +193,97 @@ class MissingMetadataTest {
         broker.tasks.runForMs(3 * CopyFixture.SETTLE_MS);
 
         assertThat(broker.store.ids()).contains(copy.id());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void keepsTheLogStartIfTheEpochsAreLostToo(boolean losesAll, boolean isPlugin)
+            throws Exception {
+        RemoteSegments intact = broker.catalog.all(ID);
+        if (isPlugin) {
+            broker.store.disableListing();
+        }
+        broker.loseRemoteEpochs();
+        broker.catalog.replace(
+                ID,
+                losesAll
+                        ? RemoteSegments.EMPTY
+                        : intact.without(broker.segments().getFirst().id()));
+        broker.elect(1);
+        broker.addSegments(1);
+        broker.run();
+        assertThat(broker.storageGauge("PartitionsWithGaps")).isOne();
+
+        broker.catalog.replace(ID, intact);
+        broker.run();
+        assertThat(broker.log().logStartOffset()).isZero();
+        assertThat(broker.storageGauge("PartitionsWithGaps")).isZero();
+        broker.assertRemote("0-9", "10-19", "20-29");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNAVAILABLE", "MISCONFIGURED"})
+    void raisesAnOutdatedLogStartOnlyOnceTheStoreShowsNoRecords(Kind failure) {
+        broker.store.ids().clear();
+        broker.store.fail(failure, Operation.PROBE);
+        broker.loseRemoteEpochs();
+        loseMetadata();
+        broker.run();
+        assertThat(broker.log().logStartOffset()).isZero();
+
+        broker.store.heal();
+        broker.elect(1);
+        broker.tier(1);
+        assertThat(broker.log().logStartOffset()).isEqualTo(20);
+    }
+
+    @Test
+    void takesAnOutdatedLogStartFromTheFirstCopyOfAPlugin() {
+        RemoteSegment first = broker.segments().getLast();
+        broker.store.disableListing();
+        broker.store.put(
+                first,
+                new byte[0],
+                Map.of(IndexType.LEADER_EPOCH, EpochCheckpoint.encode(first.epochs())));
+        broker.loseRemoteEpochs();
+        broker.catalog.replace(ID, RemoteSegments.EMPTY.with(first));
+        broker.run();
+
+        assertThat(broker.log().logStartOffset()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void keepsOnlyStoredRecordsIfTheConfigIsLostToo(boolean isStored, boolean losesEpochs) {
+        if (losesEpochs) {
+            broker.loseRemoteEpochs();
+        }
+        if (!isStored) {
+            broker.store.ids().clear();
+        }
+        loseMetadata();
+        broker.configure("remote.storage.enable", false);
+        broker.run();
+
+        assertThat(broker.log().logStartOffset()).isEqualTo(isStored ? 0 : 20);
+    }
+
+    @Test
+    void copiesNothingWhileAGapHidesTheEpochsOfEarlierSegments() {
+        RemoteSegments intact = broker.catalog.all(ID);
+        broker.loseRemoteEpochs();
+        broker.catalog.replace(ID, intact.without(broker.segments().getLast().id()));
+        try (var log = warnings()) {
+            broker.addSegments(1);
+            broker.run();
+            assertThat(log.lines())
+                    .filteredOn(line -> line.contains("lacks the leader epochs"))
+                    .hasSize(1);
+        }
+        assertThat(broker.store.ids()).hasSize(2);
+
+        broker.catalog.replace(ID, intact);
+        broker.run();
+        broker.assertRemote("0-9", "10-19", "20-29");
     }
 }

@@ -136,6 +136,7 @@ class OrphansTest {
         broker.deleteLocalCopies();
 
         broker.configure("remote.storage.enable", false);
+        broker.store.ids().clear();
         broker.catalog.replace(CopyFixture.ID, RemoteSegments.EMPTY);
         broker.run();
 

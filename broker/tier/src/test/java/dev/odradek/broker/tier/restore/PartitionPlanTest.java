@@ -10,6 +10,7 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -20,6 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionPlanTest {
     private static final PartitionId PARTITION =
@@ -28,6 +31,7 @@ class PartitionPlanTest {
     private final List<RemoteSegment> copies = new ArrayList<>();
     private final Map<RemoteSegment, LeaderEpochs> storedEpochs = new HashMap<>();
     private final Map<RemoteSegment, StoreException.Kind> failures = new HashMap<>();
+    private final Map<RemoteSegment, Long> logStarts = new HashMap<>();
 
     /// @param pairs an epoch and its start offset, repeated
     private static LeaderEpochs epochs(int... pairs) {
@@ -63,6 +67,7 @@ class PartitionPlanTest {
         return PartitionPlan.of(
                 PARTITION,
                 copies,
+                logStarts,
                 0,
                 List.of(),
                 head -> {
@@ -145,5 +150,27 @@ class PartitionPlanTest {
         failures.put(copy(100, 199, epochs(0, 0)), StoreException.Kind.UNAVAILABLE);
 
         assertThatThrownBy(this::plan).isInstanceOf(StoreException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {100, 120, 150, 170, 199})
+    void leaderDerivesTheStoredLogStartFromTheRecordedSegments(long offset) throws StoreException {
+        LeaderEpochs log = epochs(0, 0, 3, 150);
+        logStarts.put(copy(0, 99, log), 5L);
+        copy(50, 179, log);
+        logStarts.put(copy(100, 199, log), offset);
+
+        assertThat(lineage().startOffset()).isEqualTo(offset);
+        assertThat(Lineage.of(RemoteSegments.of(plan().segments()), log).startOffset())
+                .isEqualTo(offset);
+    }
+
+    @Test
+    void storedLogStartHidesNoRecordsThatReuseItsOffsets() throws StoreException {
+        logStarts.put(copy(0, 99, epochs(0, 0)), 80L);
+        logStarts.put(copy(100, 199, epochs(0, 0)), 150L);
+        copy(0, 199, epochs(0, 0, 1, 50));
+
+        assertThat(lineage().startOffset()).isEqualTo(50);
     }
 }

@@ -47,7 +47,9 @@ class TopicPlanTest {
                         0,
                         0,
                         List.of(),
-                        -1);
+                        -1,
+                        0,
+                        0);
         assertThat(
                         new TopicPlan("t", ID, new TreeMap<>(Map.of(0, partition)))
                                 .restore()

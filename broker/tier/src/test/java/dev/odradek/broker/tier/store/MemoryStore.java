@@ -4,6 +4,7 @@ import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
+import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentSource;
 import dev.odradek.wire.codec.Uuid;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A [SegmentStore] in memory that records its calls, and fails or delays them on request.
@@ -36,14 +38,16 @@ public final class MemoryStore implements SegmentStore {
         void before(Call call) throws StoreException;
     }
 
-    private record Stored(byte[] records, Map<IndexType, byte[]> indexes) {}
+    private record Stored(RemoteSegment segment, byte[] records, Map<IndexType, byte[]> indexes) {}
 
     private final Map<Uuid, Stored> segments = new ConcurrentSkipListMap<>();
+    private final Map<Uuid, Long> logStarts = new ConcurrentSkipListMap<>();
     private final List<Call> calls = new CopyOnWriteArrayList<>();
     private volatile Interceptor interceptor = _ -> {};
     private volatile @Nullable CustomMetadata customMetadata;
     private volatile int alignmentBytes = 1;
     private volatile boolean failsVerification;
+    private volatile boolean isListable = true;
 
     public void intercept(Interceptor next) {
         interceptor = next;
@@ -71,13 +75,26 @@ public final class MemoryStore implements SegmentStore {
         failsVerification = true;
     }
 
+    /// Makes the store unable to list its segments, like a plug-in.
+    public void disableListing() {
+        isListable = false;
+    }
+
+    /// Returns the log start offsets that are stored with segments.
+    public List<Long> logStarts() {
+        return logStarts.entrySet().stream()
+                .filter(each -> segments.containsKey(each.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
     public void alignTo(int bytes) {
         alignmentBytes = bytes;
     }
 
     /// Stores or replaces a segment without a call, for example to damage it.
     public void put(RemoteSegment segment, byte[] records, Map<IndexType, byte[]> indexes) {
-        segments.put(segment.id(), new Stored(records, Map.copyOf(indexes)));
+        segments.put(segment.id(), new Stored(segment, records, Map.copyOf(indexes)));
     }
 
     /// Returns the IDs of the stored segments.
@@ -146,6 +163,26 @@ public final class MemoryStore implements SegmentStore {
     public void delete(RemoteSegment segment) throws StoreException {
         begin(new Call(Operation.DELETE, segment, null, 0, 0));
         segments.remove(segment.id());
+    }
+
+    @Override
+    public void markLogStart(RemoteSegment segment, long offset) throws StoreException {
+        interceptor.before(new Call(Operation.COPY, segment, null, 0, 0));
+        logStarts.merge(segment.id(), offset, Math::max);
+    }
+
+    @Override
+    public @Nullable Set<Uuid> copiesBefore(PartitionId partition, long offset)
+            throws StoreException {
+        if (!isListable) {
+            return null;
+        }
+        probe();
+        return segments.values().stream()
+                .map(Stored::segment)
+                .filter(each -> each.partition().equals(partition) && each.startOffset() < offset)
+                .map(RemoteSegment::id)
+                .collect(Collectors.toSet());
     }
 
     @Override
