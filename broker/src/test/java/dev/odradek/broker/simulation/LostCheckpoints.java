@@ -20,6 +20,8 @@ final class LostCheckpoints {
             for (Path logDir : logDirs) {
                 if (random.nextInt(4) > 0) {
                     disk.delete(logDir.resolve(OffsetCheckpoint.LOG_START.fileName()));
+                    // The manifest of the clean shutdown has the same offsets.
+                    disk.delete(logDir.resolve(".odradek-manifest"));
                 }
                 for (String name : disk.list(logDir).stream().sorted().toList()) {
                     Path log = logDir.resolve(name);
