@@ -509,6 +509,7 @@ final class LogFlush {
                 }
                 flushUpTo(baseOffset);
                 advanceRollMark();
+                updateInventory();
             } catch (NoSuchFileException e) {
                 // The partition was deleted in the meantime.
             } catch (IOException e) {
@@ -530,6 +531,17 @@ final class LogFlush {
             }
         } finally {
             state.lock.unlock();
+        }
+    }
+
+    private void updateInventory() throws IOException {
+        state.segmentsLock.lock();
+        try {
+            if (log.maintenance().isUsable() && !state.health.isFrozen()) {
+                state.inventory.update(checkpointOffset);
+            }
+        } finally {
+            state.segmentsLock.unlock();
         }
     }
 

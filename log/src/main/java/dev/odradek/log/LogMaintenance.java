@@ -213,9 +213,12 @@ public final class LogMaintenance {
             startCheckpoint.retireMark();
             long nowMs = state.environment.clock().wallMs();
             trimmer.confirmExpiry(nowMs);
-            return state.isTiered()
-                    ? tieredRetention(nowMs).apply()
-                    : trimmer.applyRetention(startCheckpoint, nowMs);
+            int count =
+                    state.isTiered()
+                            ? tieredRetention(nowMs).apply()
+                            : trimmer.applyRetention(startCheckpoint, nowMs);
+            state.inventory.catchUp(flush.checkpointOffset());
+            return count;
         } catch (IOException e) {
             throw state.health.failed("retention", e);
         } finally {

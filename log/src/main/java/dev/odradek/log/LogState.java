@@ -57,6 +57,7 @@ final class LogState {
     final DiskLock segmentsLock;
     final DiskLock lock;
     final ProducerStates producers;
+    final InventoryFile inventory;
 
     volatile Uuid topicId;
     volatile LogConfig config;
@@ -113,6 +114,7 @@ final class LogState {
         this.health = health;
         this.wasCleaned = wasCleaned;
         this.producers = recovered.producers();
+        this.inventory = new InventoryFile(this);
         this.segments = new SegmentList(recovered.segments());
         Segment active = segments.active();
         this.end = new End(recovered.logEndOffset(), active, active.sizeBytes());

@@ -162,6 +162,7 @@ final class LogTrimmer {
             environment.disk().syncDirectory(state.directory);
         }
         beforeRemoval.accept(keptFrom);
+        state.inventory.beforeRemoval(state.segments.withoutFirst(selection.count()).all());
         state.lock.lock();
         try {
             flush.unsyncedRemovals(true);
@@ -206,6 +207,9 @@ final class LogTrimmer {
         int keptCount = before.floor(offset) + 1;
         List<Segment> dropped = before.all().subList(keptCount, before.size());
         Segment segment = before.get(keptCount - 1);
+        if (!dropped.isEmpty()) {
+            state.inventory.beforeRemoval(before.firstOnly(keptCount).all());
+        }
         state.invalidateReadsFrom(offset);
         state.marks().set(Mark.TRUNCATING);
         flush.truncateTo(offset);
@@ -308,6 +312,7 @@ final class LogTrimmer {
         // Everything below `offset` will count as flushed, so the partition directory must be
         // durable.
         flush.makeDirectoryDurable();
+        state.inventory.beforeRemoval(List.of());
         List<Segment> dropped = state.segments.all();
         state.truncations++;
         state.marks().set(Mark.TRUNCATING);

@@ -65,12 +65,13 @@ final class SegmentSwap {
     void replace(List<Segment> replaced, List<Segment> cleaned) throws IOException {
         state.segmentsLock.checkHeld();
         Segment first = cleaned.getFirst();
-        if (cleaned.size() == 1) {
-            try {
+        try {
+            state.inventory.beforeRemoval(state.segments.replacing(replaced, cleaned).all());
+            if (cleaned.size() == 1) {
                 renameToSwap(cleaned);
-            } catch (IOException e) {
-                throw undo(cleaned, e);
             }
+        } catch (IOException e) {
+            throw undo(cleaned, e);
         }
         try {
             if (cleaned.size() > 1) {
@@ -79,6 +80,7 @@ final class SegmentSwap {
                 renameToSwap(List.of(first));
             }
             swap(cleaned, replaced);
+            state.inventory.afterSwap();
         } catch (IOException e) {
             state.health.failedPartway("swap of " + first.logFile(), e);
             throw e;

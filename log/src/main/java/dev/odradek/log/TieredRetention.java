@@ -138,6 +138,7 @@ final class TieredRetention {
                 count,
                 state.segments.get(count).baseOffset());
         startCheckpoint.writeIfPossible();
+        state.inventory.beforeRemoval(state.segments.withoutFirst(count).all());
         for (int i = 0; i < count; i++) {
             if (!deleteFirst()) {
                 return i;

@@ -10,6 +10,7 @@ import dev.odradek.log.node.TestNode;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentConfig;
+import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.wire.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -58,7 +59,9 @@ final class LogLifecycleTest {
 
     private long filesEndingWith(String suffix) throws IOException {
         try (var files = Files.list(node.partitionPath())) {
-            return files.filter(file -> file.toString().endsWith(suffix)).count();
+            return files.filter(file -> file.toString().endsWith(suffix))
+                    .filter(file -> !file.endsWith(SegmentFiles.INVENTORY))
+                    .count();
         }
     }
 

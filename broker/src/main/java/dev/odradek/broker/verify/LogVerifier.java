@@ -9,6 +9,7 @@ import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.recover.CrashWindow;
 import dev.odradek.log.recover.LeftoverFiles;
 import dev.odradek.log.recover.LogSummary;
+import dev.odradek.log.recover.SegmentInventory;
 import dev.odradek.log.recover.SegmentOverlap;
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.SegmentDamage;
@@ -38,7 +39,7 @@ final class LogVerifier {
     private final Findings findings;
     // The expected size of each `.log` file that exists, by base offset.
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
-    // The base offsets of the missing segments for which there is an index or a summary.
+    // The base offsets of the missing segments for which there is an index or another record.
     private final NavigableSet<Long> traces = new TreeSet<>();
     private final List<SegmentFiles.Name> files = new ArrayList<>();
     private final NavigableSet<Long> snapshots = new TreeSet<>();
@@ -50,13 +51,12 @@ final class LogVerifier {
         this.directory = directory;
         this.recorded = recorded;
         this.findings = findings;
-        this.window = recorded.window(List.of());
+        this.window = recorded.window(List.of(), SegmentInventory.EMPTY);
         findings.read(directory, Kind.DAMAGE, this::list);
     }
 
     private List<String> list() throws IOException {
         List<String> names = disk.list(directory);
-        window = recorded.window(names);
         for (String fileName : names) {
             if (!(SegmentFiles.parse(fileName) instanceof SegmentFiles.Name name)) {
                 continue;
@@ -81,6 +81,15 @@ final class LogVerifier {
                                     (_, bytes) -> Math.max(bytes, each.log().sizeBytes())));
             summary.segments().stream().skip(1).forEach(each -> traces.add(each.baseOffset()));
         }
+        SegmentInventory inventory =
+                names.contains(SegmentFiles.INVENTORY)
+                        ? SegmentInventory.read(disk, directory)
+                                .ifDescribes(segments.navigableKeySet())
+                        : SegmentInventory.EMPTY;
+        window = recorded.window(names, inventory);
+        segments.replaceAll(
+                (baseOffset, bytes) -> Math.max(bytes, inventory.entry(baseOffset).sizeBytes()));
+        inventory.entries().keySet().stream().filter(inventory::expects).forEach(traces::add);
         traces.removeAll(segments.keySet());
         return names;
     }
@@ -233,19 +242,26 @@ final class LogVerifier {
             return;
         }
         Long lost = traces.ceiling(endOffset);
-        if (lost != null && lost < baseOffset && (endOffset >= 0 || hasIndex(lost))) {
+        if (lost != null
+                && lost < baseOffset
+                && (endOffset >= 0 || hasIndex(lost) || window.inventory().expects(lost))) {
             var index =
                     new SegmentFiles.Name(
                             lost, SegmentFiles.Kind.TIME_INDEX, SegmentFiles.Suffix.NONE);
             boolean isDamage =
                     window.isLost(
+                            lost,
                             baseOffset,
                             endOffset < 0,
                             hasIndex(lost),
                             recorded.summary() == null
                                     && (hasSwap()
-                                            || LeftoverFiles.isBeingDeleted(
-                                                    index, endOffset < 0, window.trust(), files)));
+                                            || (!window.inventory().expects(lost)
+                                                    && LeftoverFiles.isBeingDeleted(
+                                                            index,
+                                                            endOffset < 0,
+                                                            window.trust(),
+                                                            files))));
             reportMissing(
                     isDamage ? Kind.DAMAGE : Kind.NOTE, lost, baseOffset, "the file is missing");
         } else if (endOffset >= 0 && !recorded.isCompacted()) {
@@ -267,9 +283,15 @@ final class LogVerifier {
                 recorded.summary() instanceof LogSummary summary
                         ? summary.logEndOffset()
                         : recorded.flushedOffset();
+        long listedEnd = window.inventory().endOffset();
         if (endOffset < expected) {
             reportMissing(
                     Kind.DAMAGE, endOffset, expected, "the log ends before its flushed records do");
+        } else if (recorded.hasPageCache()
+                && !recorded.isClean()
+                && listedEnd >= 0
+                && segments.ceilingKey(listedEnd) == null) {
+            reportMissing(Kind.DAMAGE, endOffset, Long.MAX_VALUE, "the last segment is missing");
         }
     }
 

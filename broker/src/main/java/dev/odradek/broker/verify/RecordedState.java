@@ -3,6 +3,7 @@ package dev.odradek.broker.verify;
 import dev.odradek.log.recover.CrashWindow;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
+import dev.odradek.log.recover.SegmentInventory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +22,14 @@ record RecordedState(
         long startOffset,
         boolean isCompacted,
         @Nullable LogSummary summary) {
-    CrashWindow window(List<String> fileNames) {
+    CrashWindow window(List<String> fileNames, SegmentInventory inventory) {
         Trust afterCrash = hasPageCache ? Trust.PAGE_CACHE : Trust.FLUSHED;
         return CrashWindow.of(
-                isClean ? Trust.CLEAN_STOP : afterCrash, flushedOffset, fileNames, startOffset);
+                isClean ? Trust.CLEAN_STOP : afterCrash,
+                flushedOffset,
+                fileNames,
+                startOffset,
+                inventory);
     }
 
     /// Returns the kind of finding for a fault that a crash could have caused.

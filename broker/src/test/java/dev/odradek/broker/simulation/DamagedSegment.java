@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.sim.SimVolume;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.BatchLayout;
@@ -12,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 
 /// A segment with damage that a broker keeps until it or an operator repairs it, and its backup.
 final class DamagedSegment {
@@ -32,7 +34,13 @@ final class DamagedSegment {
         /// The zeros may reach into the following batches.
         ZEROED_SECTOR,
         /// A closed segment ends before the batch, or is missing if that is its first one.
-        SHORTENED
+        SHORTENED,
+        /// Like [#SHORTENED], and the indexes of the segment are missing too.
+        LOST;
+
+        boolean shortens() {
+            return this == SHORTENED || this == LOST;
+        }
     }
 
     /// @param limit the position before which the damage ends
@@ -52,7 +60,7 @@ final class DamagedSegment {
             case WRONG_BASE_OFFSET -> damaged[BatchLayout.BASE_OFFSET_AT] ^= 1;
             case WRONG_LENGTH -> damaged[BatchLayout.LENGTH_AT] ^= 1;
             case ZEROED_HEADER, ZEROED_SECTOR -> Arrays.fill(damaged, (byte) 0);
-            case SHORTENED -> {}
+            case SHORTENED, LOST -> {}
         }
     }
 
@@ -61,7 +69,20 @@ final class DamagedSegment {
     }
 
     void inflict(Disk disk) throws IOException {
-        if (kind != Kind.SHORTENED) {
+        if (kind == Kind.LOST) {
+            for (SegmentFiles.Kind index :
+                    List.of(
+                            SegmentFiles.Kind.OFFSET_INDEX,
+                            SegmentFiles.Kind.TIME_INDEX,
+                            SegmentFiles.Kind.TRANSACTION_INDEX)) {
+                disk.delete(
+                        batch.file()
+                                .resolveSibling(
+                                        SegmentFiles.name(
+                                                ReplicaFiles.baseOffset(batch.file()), index)));
+            }
+        }
+        if (!kind.shortens()) {
             write(disk, damaged);
         } else if (batch.position() > 0) {
             truncate(disk, batch.file(), batch.position());
@@ -82,7 +103,7 @@ final class DamagedSegment {
     boolean hits(StoredBatch other) {
         return other.file().equals(batch.file())
                 && other.position() >= batch.position()
-                && other.position() < batch.position() + damaged.length;
+                && (kind == Kind.LOST || other.position() < batch.position() + damaged.length);
     }
 
     /// Whether the damage has outlasted recovery, truncations and deletions. The broker must have
@@ -93,7 +114,7 @@ final class DamagedSegment {
             return false;
         }
         // A broker that notices a shortened segment at startup marks it with one more byte.
-        return kind == Kind.SHORTENED
+        return kind.shortens()
                 ? content.length == batch.position() + 1
                         || (content.length == batch.position() && isFollowedByGap())
                 : content.length >= batch.end() && Arrays.equals(damaged, affectedIn(content));
@@ -134,7 +155,7 @@ final class DamagedSegment {
     void restore(Disk disk) throws IOException {
         write(
                 disk,
-                kind == Kind.SHORTENED
+                kind.shortens()
                         ? Arrays.copyOfRange(backup, batch.position(), backup.length)
                         : affectedIn(backup));
     }

@@ -8,6 +8,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.LogStartCopy;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.recover.SegmentInventory;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
@@ -296,17 +297,27 @@ final class LogDamage {
         if (!isClean || batch.file().equals(target.segments().getLast())) {
             kinds.remove(DamagedSegment.Kind.SHORTENED);
         }
-        int committedBytes =
-                target.batches.stream()
-                        .filter(each -> each.file().equals(batch.file()))
-                        .toList()
-                        .getLast()
-                        .end();
+        List<StoredBatch> committed =
+                target.batches.stream().filter(each -> each.file().equals(batch.file())).toList();
+        kinds.remove(DamagedSegment.Kind.LOST);
+        DamagedSegment.Kind kind = any(kinds);
+        StoredBatch first = batch;
+        if (isInInventory(disk, target, batch.file()) && random.nextInt(isClean ? 4 : 2) == 0) {
+            kind = DamagedSegment.Kind.LOST;
+            first = committed.getFirst();
+        }
         var segment =
                 new DamagedSegment(
-                        target.node, target.partition.name, batch, committedBytes, any(kinds));
+                        target.node, target.partition.name, first, committed.getLast().end(), kind);
         segment.inflict(disk);
         onDamaged(target, segment);
+    }
+
+    private static boolean isInInventory(Disk disk, Target target, Path segment)
+            throws IOException {
+        return disk.exists(SegmentInventory.file(target.directory))
+                && SegmentInventory.read(disk, target.directory)
+                        .expects(ReplicaFiles.baseOffset(segment));
     }
 
     private void onDamaged(Target target, DamagedSegment segment) {

@@ -131,6 +131,23 @@ class VerifyToolTest {
         assertThat(result.status()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"0,9", "10,19"})
+    void findsASegmentThatOnlyTheInventoryLists(long baseOffset, long lastOffset)
+            throws IOException {
+
+        Files.delete(data.resolve(".kafka_cleanshutdown"));
+        for (Kind kind : Kind.values()) {
+            Files.deleteIfExists(file(baseOffset, kind));
+        }
+
+        Result result = verify(data, "--json");
+
+        assertThat(result.status()).isEqualTo(Report.DAMAGED);
+        assertThat(result.out())
+                .contains("\"firstOffset\":%d,\"lastOffset\":%d".formatted(baseOffset, lastOffset));
+    }
+
     @Test
     void listsEachDamagedRangeAndChangesNothing() throws IOException {
         damage(3);
@@ -183,7 +200,8 @@ class VerifyToolTest {
     }
 
     @Test
-    void acceptsOldestSegmentDeletedByHand() throws IOException {
+    void acceptsUnlistedOldestSegmentDeletedByHand() throws IOException {
+        Files.delete(data.resolve("orders-0").resolve(SegmentFiles.INVENTORY));
         for (Kind kind : Kind.values()) {
             Files.deleteIfExists(file(0, kind));
         }
@@ -260,6 +278,7 @@ class VerifyToolTest {
 
     @Test
     void acceptsSegmentThatCompactionHasEmptied() throws IOException {
+        Files.delete(data.resolve("orders-0").resolve(SegmentFiles.INVENTORY));
         Files.delete(data.resolve(".odradek-manifest"));
         for (Kind kind : List.of(Kind.LOG, Kind.OFFSET_INDEX, Kind.TIME_INDEX)) {
             Files.write(file(10, kind), new byte[0]);

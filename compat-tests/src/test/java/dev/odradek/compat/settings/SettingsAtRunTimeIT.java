@@ -258,7 +258,9 @@ class SettingsAtRunTimeIT {
 
         set(ConfigResource.Type.TOPIC, "shrunk", "retention.bytes", "1");
         WAIT.until("one segment", () -> files("shrunk", ".log").size() == 1);
-        WAIT.until("the .deleted files to be removed", () -> files("shrunk", ".deleted").isEmpty());
+        WAIT.until(
+                "the .deleted files to be removed",
+                () -> files("shrunk", ".log.deleted").isEmpty());
     }
 
     @Test

@@ -14,17 +14,28 @@ import java.util.List;
 /// @param rolledFrom the offset of the [Mark#ROLLED]
 /// @param sparseUpTo the offset of the [Mark#SPARSE]
 /// @param startOffset the recorded log start offset
+/// @param inventory the segments that are known to have been flushed
 public record CrashWindow(
-        Trust trust, long recoveryPoint, long rolledFrom, long sparseUpTo, long startOffset) {
+        Trust trust,
+        long recoveryPoint,
+        long rolledFrom,
+        long sparseUpTo,
+        long startOffset,
+        SegmentInventory inventory) {
     /// @param fileNames the files of the partition directory
     public static CrashWindow of(
-            Trust trust, long recoveryPoint, List<String> fileNames, long startOffset) {
+            Trust trust,
+            long recoveryPoint,
+            List<String> fileNames,
+            long startOffset,
+            SegmentInventory inventory) {
         return new CrashWindow(
                 trust,
                 recoveryPoint,
                 Mark.ROLLED.offsetIn(fileNames),
                 Mark.SPARSE.offsetIn(fileNames),
-                startOffset);
+                startOffset,
+                inventory);
     }
 
     /// Whether a segment lies below the log start. It has no records left to lose, and may never
@@ -45,7 +56,8 @@ public record CrashWindow(
     /// Whether a segment may have a torn write. The checkpoint of the recovery point can be behind,
     /// or lost.
     public boolean contains(long nextBaseOffset) {
-        return isScanned(nextBaseOffset) && nextBaseOffset > rolledFrom;
+        return isScanned(nextBaseOffset)
+                && nextBaseOffset > Math.max(rolledFrom, inventory.endOffset());
     }
 
     /// Whether the next segment is known to have started where this one ended.
@@ -56,17 +68,26 @@ public record CrashWindow(
     /// Whether the records of a segment whose `.log` file is missing count as lost; see
     /// [MissingSegment].
     public boolean isLost(
-            long nextBaseOffset, boolean isOldest, boolean hasIndexes, boolean mayBeElsewhere) {
+            long baseOffset,
+            long nextBaseOffset,
+            boolean isOldest,
+            boolean hasIndexes,
+            boolean mayBeElsewhere) {
         // A power failure may keep any part of an unsynced creation or deletion.
         boolean mayBeUnsynced = contains(nextBaseOffset) || (trust == Trust.FLUSHED && isOldest);
         return !isDeleted(nextBaseOffset)
                 && RecoveryRules.decide(
                                 new MissingSegment(
-                                        isOldest, hasIndexes, mayBeUnsynced, mayBeElsewhere))
+                                        inventory.expects(baseOffset),
+                                        isOldest,
+                                        hasIndexes,
+                                        mayBeUnsynced,
+                                        mayBeElsewhere))
                         == RecoveryRules.Decision.KEEP_AS_DAMAGED;
     }
 
     CrashWindow with(Trust lower) {
-        return new CrashWindow(lower, recoveryPoint, rolledFrom, sparseUpTo, startOffset);
+        return new CrashWindow(
+                lower, recoveryPoint, rolledFrom, sparseUpTo, startOffset, inventory);
     }
 }

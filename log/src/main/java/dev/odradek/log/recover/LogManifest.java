@@ -102,7 +102,11 @@ public final class LogManifest {
         out.writeInt(summary.partition().partition());
         out.writeLong(summary.topicId().mostSignificantBits());
         out.writeLong(summary.topicId().leastSignificantBits());
-        writeStamp(out, summary.directory());
+        writeStamp(
+                out,
+                summary.segments().size() > 1
+                        ? toggleMask(summary.directory())
+                        : summary.directory());
         out.writeLong(summary.logStartOffset());
         out.writeLong(summary.logEndOffset());
         out.writeInt(summary.epochs().entries().size());
@@ -131,6 +135,13 @@ public final class LogManifest {
             out.writeLong(segment.maxTimestampOffset());
             out.writeInt(segment.abortedTransactions());
         }
+    }
+
+    /// Masks or unmasks the stamp of a directory that may have a [SegmentInventory]. A masked stamp
+    /// has a negative size, so releases up to 1.1.0 load that log from its files, and delete the
+    /// inventory. The size -1, which matches no directory, stays as it is.
+    private static FileStamp toggleMask(FileStamp stamp) {
+        return new FileStamp(stamp.inode(), stamp.modifiedNs(), -2 - stamp.sizeBytes());
     }
 
     private static void writeStamp(DataOutputStream out, FileStamp stamp) throws IOException {
@@ -208,7 +219,8 @@ public final class LogManifest {
     private static LogSummary readLog(DataInputStream in, String topic) throws IOException {
         var partition = new TopicPartition(topic, in.readInt());
         var topicId = new Uuid(in.readLong(), in.readLong());
-        FileStamp directory = readStamp(in);
+        FileStamp stored = readStamp(in);
+        FileStamp directory = stored.sizeBytes() < 0 ? toggleMask(stored) : stored;
         long start = in.readLong();
         long end = in.readLong();
         List<EpochEntry> epochs = new ArrayList<>();

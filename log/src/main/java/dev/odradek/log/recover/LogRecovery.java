@@ -100,7 +100,16 @@ public final class LogRecovery {
         LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
         start = start.withMark(Mark.LOG_START.offsetIn(files.fileNames()));
         var window =
-                CrashWindow.of(trust, request.recoveryPoint(), files.fileNames(), start.recorded());
+                CrashWindow.of(
+                        trust,
+                        request.recoveryPoint(),
+                        files.fileNames(),
+                        start.recorded(),
+                        lost.readInventory(files));
+        if (lost.reportMissingEnd(files.segments())) {
+            // The size is unknown, so it counts as one byte, like the placeholder of a segment.
+            truncatedBytes++;
+        }
         lost.markMissing(files.segments(), files.orphanOffsets(), window);
         leftovers.deleteOrphans(files);
         producers.snapshots().addAll(files.snapshots());
@@ -117,6 +126,7 @@ public final class LogRecovery {
         }
 
         boolean isDurable = (scanned && makeDurable(endOffset)) || trust == Trust.CLEAN_STOP;
+        lost.limitInventory(segments);
         if (truncating) {
             marks.clear(Mark.TRUNCATING);
         }

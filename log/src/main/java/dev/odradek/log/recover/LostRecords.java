@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,12 +26,13 @@ import org.slf4j.LoggerFactory;
 /// Finds closed segments that have disappeared or were shortened.
 ///
 /// A gap in the offsets proves nothing, because any replica may once have been compacted. The
-/// evidence is the manifest of a clean shutdown, or an index that has outlived its batches.
+/// evidence is the [SegmentInventory], the manifest of a clean shutdown, or an index that has
+/// outlived its batches.
 ///
-/// Recovery replaces both, so the loss is recorded in the segment itself: it gets one more byte,
-/// and thus ends within a batch. Reads then fail there instead of skipping the gap, and a lost
-/// first segment does not advance the log start offset, which the other replicas would adopt. Kafka
-/// ignores an incomplete last batch.
+/// Recovery replaces all three, so the loss is recorded in the segment itself: it gets one more
+/// byte, and thus ends within a batch. Reads then fail there instead of skipping the gap, and a
+/// lost first segment does not advance the log start offset, which the other replicas would adopt.
+/// Kafka ignores an incomplete last batch.
 final class LostRecords {
     private static final Logger log = LoggerFactory.getLogger(LostRecords.class);
 
@@ -38,6 +40,9 @@ final class LostRecords {
     private final Disk disk;
     private final Map<Long, SegmentSummary> summaries = new HashMap<>();
     private final @Nullable LogSummary atShutdown;
+    private SegmentInventory stored = SegmentInventory.EMPTY;
+    // Empty if the stored one describes other files.
+    private SegmentInventory inventory = SegmentInventory.EMPTY;
 
     /// @param summary the log at the last clean shutdown, or null
     LostRecords(RecoveryRequest request, @Nullable LogSummary summary) {
@@ -47,6 +52,43 @@ final class LostRecords {
         if (summary != null) {
             summary.segments().forEach(each -> summaries.put(each.baseOffset(), each));
         }
+    }
+
+    /// Reads the inventory, which the other methods use from then on.
+    SegmentInventory readInventory(LeftoverFiles.RemainingFiles files) throws IOException {
+        if (files.fileNames().contains(SegmentFiles.INVENTORY)) {
+            stored = SegmentInventory.read(disk, request.directory());
+            inventory = stored.ifDescribes(files.segments());
+        }
+        return inventory;
+    }
+
+    /// Removes from the inventory what the recovered log lacks, before its offsets are used again.
+    void limitInventory(List<Segment> recovered) throws IOException {
+        SegmentInventory limited = inventory.limitedTo(recovered);
+        if (!limited.equals(stored)) {
+            stored = limited.writeOrDelete(disk, request.directory());
+        }
+    }
+
+    /// Reports the loss of the newest segments, which the checkpoints may be too old to reveal. The
+    /// check is needed only after a process crash: a clean shutdown leaves exact checkpoints, and
+    /// after a power failure no log counts as complete.
+    ///
+    /// @param segments the base offsets of the segments
+    /// @return whether they are lost
+    boolean reportMissingEnd(TreeSet<Long> segments) throws IOException {
+        long expected = inventory.endOffset();
+        if (request.trust() != RecoveryRequest.Trust.PAGE_CACHE
+                || expected < 0
+                || segments.ceiling(expected) != null) {
+            return false;
+        }
+        log.error(
+                "Segment {} is missing at the end of its log. Its records will be fetched again if another replica has them",
+                file(expected));
+        request.beforeRepair().onRepair();
+        return true;
     }
 
     /// Whether the last shutdown is known to have left producer snapshots.
@@ -62,6 +104,7 @@ final class LostRecords {
             throws IOException {
         var candidates = new TreeSet<>(orphans);
         candidates.addAll(summaries.keySet());
+        candidates.addAll(inventory.entries().keySet());
         candidates.removeAll(segments);
         for (long baseOffset : candidates.reversed()) {
             Long previous = segments.lower(baseOffset);
@@ -75,7 +118,11 @@ final class LostRecords {
                             ? request.start().isFromCheckpoint()
                             : content(previous).endOffset() > baseOffset;
             if (window.isLost(
-                    next, previous == null, orphans.contains(baseOffset), mayBeElsewhere)) {
+                    baseOffset,
+                    next,
+                    previous == null,
+                    orphans.contains(baseOffset),
+                    mayBeElsewhere)) {
                 mark(baseOffset, baseOffset, next);
                 // Retention falls back on this time.
                 disk.lastModifiedMs(file(baseOffset), disk.lastModifiedMs(file(next)));
@@ -85,7 +132,7 @@ final class LostRecords {
     }
 
     private boolean hadRecords(long baseOffset) throws IOException {
-        if (!summaries.isEmpty()) {
+        if (!summaries.isEmpty() || inventory.expects(baseOffset)) {
             return expectedBytes(baseOffset) > 0;
         }
         Path times = SegmentFiles.path(request.directory(), baseOffset, Kind.TIME_INDEX);
@@ -99,7 +146,7 @@ final class LostRecords {
         }
     }
 
-    /// Compares an opened segment with its summary.
+    /// Compares an opened segment with its summary and the inventory.
     ///
     /// @throws CorruptIndexException if its indexes must be rebuilt
     void checkIndexes(Segment segment) throws CorruptIndexException {
@@ -113,6 +160,14 @@ final class LostRecords {
                     segment.logFile(),
                     "or an index of it has changed its size since the last shutdown");
         }
+        if (isShortened(segment) || segment.transactionIndex().count() < listedAborts(segment)) {
+            throw new CorruptIndexException(
+                    segment.logFile(), "or its transaction index has shrunk since it was flushed");
+        }
+    }
+
+    private int listedAborts(Segment segment) {
+        return inventory.entry(segment.baseOffset()).abortedTransactions();
     }
 
     /// Returns an offset that no batch of a segment can reach. No neighbor reveals a wrong base
@@ -132,6 +187,9 @@ final class LostRecords {
     boolean hasAbortIndex(Segment segment) throws IOException {
         SegmentSummary summary = summaries.get(segment.baseOffset());
         int entries = SegmentRecovery.readOldAborted(segment).size();
+        if (entries < listedAborts(segment)) {
+            return false;
+        }
         return summary != null
                 ? entries >= summary.abortedTransactions()
                 : entries > 0
@@ -168,7 +226,9 @@ final class LostRecords {
 
     private long expectedBytes(long baseOffset) {
         SegmentSummary summary = summaries.get(baseOffset);
-        return summary == null ? 0 : summary.log().sizeBytes();
+        return summary == null
+                ? inventory.entry(baseOffset).sizeBytes()
+                : summary.log().sizeBytes();
     }
 
     private void mark(long baseOffset, long fromOffset, long untilOffset) throws IOException {

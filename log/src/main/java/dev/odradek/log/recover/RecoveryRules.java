@@ -7,7 +7,9 @@ package dev.odradek.log.recover;
 /// | --- | --- | --- |
 /// | a gap before the next segment | the segments are known to have been contiguous | cut and save |
 /// | | otherwise, because compaction leaves such gaps | keep |
-/// | a missing `.log` file | a crash explains it, or its records may be elsewhere | keep |
+/// | a missing `.log` file | its records may be elsewhere | keep |
+/// | | the [SegmentInventory] lists it | keep as damaged |
+/// | | a crash explains it | keep |
 /// | | it was the oldest, and its indexes are gone too, as when an operator frees a disk | keep |
 /// | | otherwise | keep as damaged |
 /// | invalid bytes outside the [CrashWindow], in a closed segment | | keep as damaged |
@@ -34,11 +36,16 @@ final class RecoveryRules {
     /// @param mayBeCompacted whether there is any sign that the log was compacted since
     record Gap(boolean wasContiguous, boolean mayBeCompacted) implements Evidence {}
 
+    /// @param isListed whether the [SegmentInventory] lists it
     /// @param hasIndexes whether indexes remain, and not only an entry in the manifest
     /// @param mayBeUnsynced whether a crash may have interrupted its creation or deletion
     /// @param mayBeElsewhere whether an earlier segment or remote storage may have its records
     record MissingSegment(
-            boolean isOldest, boolean hasIndexes, boolean mayBeUnsynced, boolean mayBeElsewhere)
+            boolean isListed,
+            boolean isOldest,
+            boolean hasIndexes,
+            boolean mayBeUnsynced,
+            boolean mayBeElsewhere)
             implements Evidence {}
 
     /// @param mayBeTorn whether this kind of crash can leave such bytes in unflushed records
@@ -75,9 +82,8 @@ final class RecoveryRules {
 
     private static Decision decideOn(MissingSegment segment) {
         boolean isDeliberate = segment.isOldest() && !segment.hasIndexes();
-        return segment.mayBeUnsynced() || segment.mayBeElsewhere() || isDeliberate
-                ? Decision.KEEP
-                : Decision.KEEP_AS_DAMAGED;
+        boolean isExplained = !segment.isListed() && (segment.mayBeUnsynced() || isDeliberate);
+        return segment.mayBeElsewhere() || isExplained ? Decision.KEEP : Decision.KEEP_AS_DAMAGED;
     }
 
     private static Decision decideOn(InvalidBytes bytes) {

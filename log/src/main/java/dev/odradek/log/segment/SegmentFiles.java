@@ -60,6 +60,10 @@ public final class SegmentFiles {
     private static final int DIGITS = 20;
     private static final String PATCH_PREFIX = ".odradek-patch-";
 
+    /// The name of the segment inventory. Kafka and releases up to 1.1.0 would let that file become
+    /// outdated, so it is named like a [#patch], which they delete when they load the log.
+    public static final String INVENTORY = PATCH_PREFIX + "inventory" + Suffix.DELETED.text;
+
     private SegmentFiles() {}
 
     public static String name(long offset, Kind kind) {
@@ -83,7 +87,7 @@ public final class SegmentFiles {
     }
 
     public static boolean isPatch(String fileName) {
-        return fileName.startsWith(PATCH_PREFIX);
+        return fileName.startsWith(PATCH_PREFIX) && !fileName.equals(INVENTORY);
     }
 
     /// Parses a file name, or returns null if it does not match the grammar.

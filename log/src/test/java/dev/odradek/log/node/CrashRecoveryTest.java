@@ -155,6 +155,7 @@ final class CrashRecoveryTest {
     private static void killBeforeAnyFlush(TestNode node) throws IOException {
         node.kill();
         new Marks(node.disk, node.partitionPath()).replace(Mark.ROLLED, 0);
+        node.deleteInventory();
     }
 
     @Test

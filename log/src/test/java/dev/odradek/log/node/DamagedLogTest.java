@@ -218,8 +218,9 @@ final class DamagedLogTest {
     }
 
     @Test
-    void startsAfterOldestSegmentWhoseFilesWereAllDeleted() throws IOException {
+    void startsAfterUnlistedOldestSegmentWhoseFilesWereAllDeleted() throws IOException {
         node.stop();
+        node.deleteInventory();
         for (Kind kind : Kind.values()) {
             Files.deleteIfExists(file(0, kind));
         }
@@ -246,6 +247,7 @@ final class DamagedLogTest {
     @Test
     void interruptedDeletionIsNoDamage() throws IOException {
         node.kill();
+        node.deleteInventory();
         Files.move(file(0, Kind.LOG), Path.of(file(0, Kind.LOG) + ".deleted"));
         assertThat(node.start().logStartOffset()).isEqualTo(10);
     }
@@ -412,6 +414,7 @@ final class DamagedLogTest {
         node.trustsPageCache = false;
         Files.delete(path.resolve("recovery-point-offset-checkpoint"));
         new Marks(node.disk, node.partitionPath()).replace(Mark.ROLLED, rolledFrom);
+        node.deleteInventory();
     }
 
     @Test
@@ -602,7 +605,7 @@ final class DamagedLogTest {
         log = node.start();
 
         assertThatThrownBy(() -> countFrom(20)).isInstanceOf(LogFailureException.class);
-        assertThat(node.partitionPath()).isDirectoryNotContaining("glob:**.deleted");
+        assertThat(node.partitionPath()).isDirectoryNotContaining("glob:**/0*.deleted");
     }
 
     @Test

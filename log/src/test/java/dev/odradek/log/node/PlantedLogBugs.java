@@ -69,7 +69,7 @@ final class PlantedLogBugs {
                                             "forceFiles",
                                             "force",
                                             "dev.odradek.log.checkpoint.PartitionMetadata"))
-                            .foundBy(FLUSHED_LOG_KEPT, 5, BUILD),
+                            .foundBy(FLUSHED_LOG_KEPT, 10, BUILD),
                     bug(17, "RECOVERED_RECORDS_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-10101: recovered records are served before they are durable")
@@ -97,7 +97,7 @@ final class PlantedLogBugs {
                                             "log.segment.SegmentIndexes",
                                             "forceWritten",
                                             "forceWritten"))
-                            .foundBy(LOOKUPS_MATCH, 11, BUILD)
+                            .foundBy(LOOKUPS_MATCH, 14, BUILD)
                             .missedByUnitTests(),
                     bug(17, "CHECKPOINT_AHEAD_OF_THE_INDEXES")
                             .describedAs(

@@ -49,7 +49,7 @@ final class PlantedTieredLogBugs {
                                             "log.TieredRetention",
                                             "deleteBeforeStart",
                                             "writeIfPossible"))
-                            .foundBy(REMOTE_RECORDS_EXIST, 113, BUILD),
+                            .foundBy(REMOTE_RECORDS_EXIST, 289, BUILD),
                     bug(16, "EPOCHS_OF_REMOTE_RECORDS_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-16541: local retention deletes the only durable trace of an epoch")
@@ -59,7 +59,7 @@ final class PlantedTieredLogBugs {
                                             "deleteCopied",
                                             "writeIfPossible"),
                                     dropCall("log.TieredRetention", "deleteFirst", "flushUpTo"))
-                            .foundBy(EPOCHS_MATCH, 39, BUILD),
+                            .foundBy(EPOCHS_MATCH, 59, BUILD),
                     bug(17, "SNAPSHOT_AT_THE_LOCAL_START_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-9892: a power cut loses the producers of remote records")
@@ -93,7 +93,7 @@ final class PlantedTieredLogBugs {
                             .describedAs(
                                     "like KAFKA-16541: a follower loses the epochs that it took from remote storage")
                             .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "write"))
-                            .foundBy(EPOCHS_MATCH, 62, BUILD),
+                            .foundBy(EPOCHS_MATCH, 103, BUILD),
                     bug(17, "RESTART_WITHOUT_DURABLE_PRODUCERS")
                             .describedAs(
                                     "like KAFKA-9892: a follower loses the producers that it took from remote storage")

@@ -13,6 +13,7 @@ import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.producer.ProducerSettings;
+import dev.odradek.log.recover.SegmentInventory;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -127,6 +128,11 @@ public final class TestNode implements AutoCloseable {
     public PartitionLog killAndRestart() {
         kill();
         return start();
+    }
+
+    /// Leaves the stopped log as Kafka would, or a crash before the first flush.
+    public void deleteInventory() throws IOException {
+        disk.delete(SegmentInventory.file(partitionPath()));
     }
 
     public Path partitionPath() {

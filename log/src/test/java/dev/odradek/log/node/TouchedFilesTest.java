@@ -108,6 +108,7 @@ final class TouchedFilesTest {
     @Test
     void servesAnOldestSegmentThatIsPutBack() throws IOException {
         try (TestNode node = written("data", true, List.of(3))) {
+            node.deleteInventory();
             for (Kind kind : Kind.values()) {
                 Files.deleteIfExists(first(node, kind));
             }

@@ -64,11 +64,21 @@ class RecoveryRulesTest {
                 assertThat(
                                 RecoveryRules.decide(
                                         new RecoveryRules.MissingSegment(
+                                                false,
                                                 isOldest,
                                                 hasIndexes,
                                                 mayBeUnsynced,
                                                 mayBeElsewhere)))
                         .isEqualTo(mayBeUnsynced || mayBeElsewhere ? Decision.KEEP : unexplained);
+                assertThat(
+                                RecoveryRules.decide(
+                                        new RecoveryRules.MissingSegment(
+                                                true,
+                                                isOldest,
+                                                hasIndexes,
+                                                mayBeUnsynced,
+                                                mayBeElsewhere)))
+                        .isEqualTo(mayBeElsewhere ? Decision.KEEP : Decision.KEEP_AS_DAMAGED);
             }
         }
     }
@@ -90,7 +100,14 @@ class RecoveryRulesTest {
             long startOffset,
             boolean isScanned,
             boolean mayBeTorn) {
-        var window = new CrashWindow(trust, recoveryPoint, rolledFrom, Mark.NONE, startOffset);
+        var window =
+                new CrashWindow(
+                        trust,
+                        recoveryPoint,
+                        rolledFrom,
+                        Mark.NONE,
+                        startOffset,
+                        SegmentInventory.EMPTY);
 
         assertThat(window.isScanned(10)).isEqualTo(isScanned);
         assertThat(window.contains(10)).isEqualTo(mayBeTorn);

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Checks that [RepairSchedule] finds planted bugs.
+/// Checks that [RepairSchedule] and [LostSegmentSchedule] find planted bugs.
 class PlantedRepairBugsTest extends PlantedBugSuite {
     private static final int SEEDS_MAX = 200;
 
@@ -65,9 +65,31 @@ class PlantedRepairBugsTest extends PlantedBugSuite {
                             .plantedBy(dropCall("broker.repair.ReadBudget", "spend", "transferred"))
                             .foundBy(RepairInvariant.SCRUB_IS_PACED, 3, BUILD));
 
+    private static final List<PlantedBug> LOST_SEGMENT_BUGS =
+            List.of(
+                    bug(26, "LOST_SEGMENT_SKIPPED")
+                            .describedAs(
+                                    "a segment that is lost with its indexes is skipped after a crash")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.recover.LostRecords", "readInventory", "contains"))
+                            .foundBy(RepairInvariant.NO_SILENT_GAP, 1, BUILD),
+                    bug(26, "COMPACTION_TAKEN_FOR_LOSS")
+                            .describedAs(
+                                    "the inventory lists the segments that the cleaner replaces")
+                            .plantedBy(dropCall("log.SegmentSwap", "replace", "beforeRemoval"))
+                            .foundBy(RepairInvariant.NO_FALSE_DAMAGE, 4, BUILD),
+                    bug(26, "RETENTION_TAKEN_FOR_LOSS")
+                            .describedAs("the inventory lists the segments that retention deletes")
+                            .plantedBy(dropCall("log.LogTrimmer", "deleteOldest", "beforeRemoval"))
+                            .foundBy(RepairInvariant.NO_FALSE_DAMAGE, 3, BUILD));
+
     @Override
     protected List<Simulation> simulations() {
-        return List.of(new Simulation(seed -> new RepairSchedule(seed).run(), SEEDS_MAX, BUGS));
+        return List.of(
+                new Simulation(seed -> new RepairSchedule(seed).run(), SEEDS_MAX, BUGS),
+                new Simulation(
+                        seed -> new LostSegmentSchedule(seed).run(), SEEDS_MAX, LOST_SEGMENT_BUGS));
     }
 
     /// No seed is known in which a wrongly accepted patch has only this effect.

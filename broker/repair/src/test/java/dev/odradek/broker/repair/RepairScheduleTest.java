@@ -6,7 +6,8 @@ import dev.odradek.sim.Seeds;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/// Checks the invariants of [RepairSchedule]. [Seeds] describes the options.
+/// Checks the invariants of [RepairSchedule] and [LostSegmentSchedule]. [Seeds] describes the
+/// options.
 class RepairScheduleTest {
     @Test
     void replicasRepairEachOther() {
@@ -15,5 +16,10 @@ class RepairScheduleTest {
         Seeds.forEach(12, seed -> repaired.addAndGet(new RepairSchedule(seed).run()));
 
         assertThat(repaired).hasPositiveValue();
+    }
+
+    @Test
+    void lostSegmentsAreNoticedAndRepaired() {
+        Seeds.forEach(20, seed -> new LostSegmentSchedule(seed).run());
     }
 }

@@ -84,6 +84,24 @@ class SoleReplicaTest {
     }
 
     @Test
+    void logStartsAfterOldestSegmentsThatWereDeletedWithTheirIndexes() throws IOException {
+        Replicas replicas = Replicas.withClosedSegments(1, 1, SCRUB);
+        Replica replica = replicas.get(1);
+        List<Long> segments = List.copyOf(replica.segments().keySet());
+        replica.machine.cutPower();
+        for (Kind kind : Kind.values()) {
+            replica.disk().delete(Replica.file(segments.get(0), kind));
+            replica.disk().delete(Replica.file(segments.get(1), kind));
+        }
+
+        replicas.start(replica);
+        replicas.tasks.runForMs(1_000);
+
+        assertThat(replica.log().logStartOffset()).isEqualTo(segments.get(2));
+        assertThat(replica.log().isDamaged()).isFalse();
+    }
+
+    @Test
     void logStartStaysWhileAnotherReplicaMayHaveTheRecords() throws IOException {
         Replicas replicas = Replicas.withClosedSegments(1, 2, SCRUB);
         replicas.get(2).stop();

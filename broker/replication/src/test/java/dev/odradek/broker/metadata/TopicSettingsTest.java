@@ -508,7 +508,7 @@ class TopicSettingsTest {
 
     private static boolean hasDeletedFiles(Partition partition) {
         try (var files = Files.list(partition.log().directory())) {
-            return files.anyMatch(file -> file.toString().endsWith(".deleted"));
+            return files.anyMatch(file -> file.toString().endsWith(".log.deleted"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,166 @@
+package dev.odradek.log.recover;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFailureKind;
+import dev.odradek.log.segment.Segment;
+import dev.odradek.log.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The closed, flushed segments of a log. It lets [LostRecords] tell a lost segment from a gap that
+/// compaction or a mirror has left, however the broker stopped. Immutable.
+///
+/// The file may lag behind the log, but never lists more than the log has: an entry is lowered
+/// durably before its segment is removed or shortened. Brokers that do not maintain the file delete
+/// it; see [SegmentFiles#INVENTORY].
+///
+/// ```
+/// version int8 | entries | crc uint32, CRC32C of all preceding bytes
+/// entry: base offset int64 | size int32 | aborted transactions int32
+/// ```
+///
+/// @param entries by base offset. The last one is empty, and stands for the following segment
+public record SegmentInventory(NavigableMap<Long, Entry> entries) {
+    public static final SegmentInventory EMPTY =
+            new SegmentInventory(Collections.emptyNavigableMap());
+
+    private static final Logger log = LoggerFactory.getLogger(SegmentInventory.class);
+    private static final byte VERSION = 0;
+    private static final int ENTRY_BYTES = Long.BYTES + 2 * Integer.BYTES;
+    private static final int FRAME_BYTES = Byte.BYTES + Integer.BYTES;
+
+    /// Lower bounds for the content of a segment.
+    public record Entry(int sizeBytes, int abortedTransactions) {
+        private static final Entry NONE = new Entry(0, 0);
+
+        private static Entry of(Segment segment) {
+            return new Entry(segment.sizeBytes(), segment.transactionIndex().count());
+        }
+
+        private Entry min(Entry other) {
+            return new Entry(
+                    Math.min(sizeBytes, other.sizeBytes),
+                    Math.min(abortedTransactions, other.abortedTransactions));
+        }
+    }
+
+    /// @param segments consecutive segments; the last counts as active
+    /// @param flushedOffset the segments that end at or before it are durable, with their indexes
+    public static SegmentInventory of(List<Segment> segments, long flushedOffset) {
+        var entries = new TreeMap<Long, Entry>();
+        for (int i = 1; i < segments.size() && segments.get(i).baseOffset() <= flushedOffset; i++) {
+            entries.put(segments.get(i - 1).baseOffset(), Entry.of(segments.get(i - 1)));
+            entries.put(segments.get(i).baseOffset(), Entry.NONE);
+        }
+        return entries.isEmpty() ? EMPTY : new SegmentInventory(entries);
+    }
+
+    /// Returns the base offset of the segment after the listed ones, or -1 if none is listed.
+    public long endOffset() {
+        return entries.isEmpty() ? -1 : entries.lastKey();
+    }
+
+    /// Returns an empty entry if the segment is not listed.
+    public Entry entry(long baseOffset) {
+        return entries.getOrDefault(baseOffset, Entry.NONE);
+    }
+
+    /// Whether a segment is listed, and has records.
+    public boolean expects(long baseOffset) {
+        return entry(baseOffset).sizeBytes() > 0;
+    }
+
+    /// Returns the part of this inventory that also holds for a log of `segments`.
+    public SegmentInventory limitedTo(List<Segment> segments) {
+        SegmentInventory other = of(segments, endOffset());
+        if (other.entries.isEmpty()) {
+            return EMPTY;
+        }
+        var common =
+                new TreeMap<>(
+                        entries.subMap(other.entries.firstKey(), true, other.endOffset(), true));
+        common.replaceAll((baseOffset, entry) -> entry.min(other.entry(baseOffset)));
+        return new SegmentInventory(common);
+    }
+
+    /// Returns [#EMPTY] if there are unknown segments between the listed ones, as when an operator
+    /// has replaced the files with those of another replica.
+    ///
+    /// @param found the base offsets of the `.log` files
+    public SegmentInventory ifDescribes(NavigableSet<Long> found) {
+        return entries.isEmpty()
+                        || entries.keySet()
+                                .containsAll(found.subSet(entries.firstKey(), endOffset()))
+                ? this
+                : EMPTY;
+    }
+
+    public static Path file(Path directory) {
+        return directory.resolve(SegmentFiles.INVENTORY);
+    }
+
+    /// Reads a file that exists.
+    ///
+    /// @return [#EMPTY] if it is corrupt
+    public static SegmentInventory read(Disk disk, Path directory) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(disk.read(file(directory)));
+        if (bytes.limit() % ENTRY_BYTES != FRAME_BYTES
+                || bytes.get() != VERSION
+                || bytes.getInt(bytes.limit() - Integer.BYTES) != crc(bytes.array())) {
+            log.info(
+                    "Ignoring the incomplete or corrupt segment inventory {}. It will be written again",
+                    file(directory));
+            return EMPTY;
+        }
+        var entries = new TreeMap<Long, Entry>();
+        while (bytes.remaining() >= ENTRY_BYTES) {
+            entries.put(bytes.getLong(), new Entry(bytes.getInt(), bytes.getInt()));
+        }
+        return new SegmentInventory(entries);
+    }
+
+    /// Durably replaces a file that may list more. A full disk must not prevent the removal of
+    /// segments, so the file is then deleted instead.
+    ///
+    /// @return the inventory that is now stored
+    public SegmentInventory writeOrDelete(Disk disk, Path directory) throws IOException {
+        Path file = file(directory);
+        try {
+            disk.writeAtomically(file, encode());
+            return this;
+        } catch (IOException e) {
+            if (!DiskFailureKind.of(e).isTransient()) {
+                throw e;
+            }
+            log.debug("Failed to write {}, deleting it instead: {}", file, e.toString());
+            disk.delete(Disk.staged(file));
+            disk.delete(file);
+            disk.syncDirectory(directory);
+            return EMPTY;
+        }
+    }
+
+    public byte[] encode() {
+        var bytes = ByteBuffer.allocate(FRAME_BYTES + ENTRY_BYTES * entries.size()).put(VERSION);
+        entries.forEach((baseOffset, entry) ->
+                bytes.putLong(baseOffset)
+                        .putInt(entry.sizeBytes)
+                        .putInt(entry.abortedTransactions));
+        return bytes.putInt(crc(bytes.array())).array();
+    }
+
+    private static int crc(byte[] content) {
+        var crc = new CRC32C();
+        crc.update(content, 0, content.length - Integer.BYTES);
+        return (int) crc.getValue();
+    }
+}
