@@ -10,6 +10,7 @@ import dev.odradek.log.checkpoint.LogStartCopy;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.recover.SegmentInventory;
 import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -302,7 +303,9 @@ final class LogDamage {
         kinds.remove(DamagedSegment.Kind.LOST);
         DamagedSegment.Kind kind = any(kinds);
         StoredBatch first = batch;
-        if (isInInventory(disk, target, batch.file()) && random.nextInt(isClean ? 4 : 2) == 0) {
+        if (isInInventory(disk, target, batch.file())
+                && !mayBecomeLogStart(target, batch.file())
+                && random.nextInt(isClean ? 4 : 2) == 0) {
             kind = DamagedSegment.Kind.LOST;
             first = committed.getFirst();
         }
@@ -311,6 +314,16 @@ final class LogDamage {
                         target.node, target.partition.name, first, committed.getLast().end(), kind);
         segment.inflict(disk);
         onDamaged(target, segment);
+    }
+
+    /// Whether the log may start after a lost segment, which [#deleteOldestSegment] covers. In the
+    /// only replica, DeleteRecords can make any segment the oldest before it is restored.
+    private boolean mayBecomeLogStart(Target target, Path segment) {
+        PartitionRegistration partition =
+                Replicas.of(cluster.state.image()).get(target.partition.name);
+        return segment.equals(target.batches.getFirst().file())
+                || partition == null
+                || partition.replicas().size() == 1;
     }
 
     private static boolean isInInventory(Disk disk, Target target, Path segment)
@@ -338,6 +351,24 @@ final class LogDamage {
         }
         long nextOffset = ReplicaFiles.baseOffset(files.get(1));
         cluster.durability.discardBefore(target.partition, nextOffset);
+        if (isInInventory(disk, target, files.getFirst())) {
+            // The broker notices the loss, and may need the operator if no replica has the records.
+            StoredBatch.between(
+                            target.node.machine.disk(),
+                            target.directory,
+                            ReplicaFiles.baseOffset(files.getFirst()),
+                            nextOffset)
+                    .stream()
+                    .findFirst()
+                    .map(first ->
+                            new DamagedSegment(
+                                    target.node,
+                                    target.partition.name,
+                                    first,
+                                    first.end(),
+                                    DamagedSegment.Kind.LOST))
+                    .ifPresent(segment -> onDamaged(target, segment));
+        }
         for (SegmentFiles.Kind kind : SegmentFiles.Kind.values()) {
             disk.delete(
                     SegmentFiles.path(
