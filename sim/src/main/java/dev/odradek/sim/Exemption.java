@@ -140,13 +140,28 @@ public enum Exemption {
             "a superseded record of a follower that the check never saw on the leader",
             "Records can be committed and cleaned within one step, if tasks have waited for a lock"),
     TRANSACTION_STATE_LOST(
-            "TransactionsWhole, AbortedRecordsUnread, CommittedRecordsRead, OffsetsMatchOutput, FencedProducersWriteNothing, ProducerEpochsMonotone",
+            "OffsetsMatchOutput, FencedProducersWriteNothing, ProducerEpochsMonotone, SequencesGapless",
             "applications after a permitted loss in their partitions or in a coordinator's log",
-            "A lost marker or state lets a transaction hang or join the next one. The operator aborts those that hang"),
+            "Committed offsets, epochs and sequence numbers go back with the logs that hold them"),
+
+    TRANSACTION_PRECEDES_LOSS(
+            "TransactionsWhole, CommittedRecordsRead",
+            "A transaction that began before a permitted loss",
+            "Its commit may be lost in all logs after a consumer has read a part of it"),
+
+    TRANSACTIONS_SHARE_AN_EPOCH(
+            "TransactionsWhole, AbortedRecordsUnread, CommittedRecordsRead",
+            "A producer without epoch bumps after a permitted loss in a cluster",
+            "Without a common clock, nothing tells the transactions of one epoch apart"),
+
+    ABORT_LOST_EVERYWHERE(
+            "OnlyRequestedCommits",
+            "A producer without epoch bumps that keeps running, if no partition has its abort marker",
+            "Its next transaction looks like the rest of the aborted one"),
 
     TRANSACTION_OUTCOME_UNKNOWN(
             "ForgottenTransactionsEnd",
-            "A transaction without epoch bumps, or one that its coordinator has ended only in the partitions that it remembered",
+            "A transaction without epoch bumps",
             "A marker elsewhere may be its commit, so the broker alerts instead of aborting it"),
 
     // Groups and share groups

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.simulation.TransactionHistory.Transaction;
-import dev.odradek.log.ActiveProducer;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.Seeds;
@@ -18,6 +17,7 @@ import dev.odradek.wire.record.RecordCursor;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -28,88 +28,129 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Cuts the power of a single node during transactions. Each log keeps a different part of its
-/// records, and the producers never return.
+/// records. The producers then continue, restart at once, or never return.
 @Tag("extended")
 class HangingScheduleTest {
     static final NamedInvariant FORGOTTEN_END = NamedInvariant.of("ForgottenTransactionsEnd");
     static final NamedInvariant NO_COMMIT_ABORTED = NamedInvariant.of("NoSurvivingCommitAborted");
 
+    static final NamedInvariant ONLY_REQUESTED_COMMITS = NamedInvariant.of("OnlyRequestedCommits");
+
     private static final ClusterPlan PLAN = new ClusterPlan(1, true, 1, 1, 1, false, 30_000);
     private static final int PRODUCERS = 6;
     private static final int TIMEOUT_MS = 5_000;
+
+    private static final MissingRecords UNFLUSHED =
+            new MissingRecords() {
+                @Override
+                public boolean isLost(TopicPartition partition, long offset, int earlierLosses) {
+                    return true;
+                }
+            };
 
     /// The state of a transaction in one partition.
     private enum Status {
         OPEN,
         COMMITTED,
         ABORTED,
-        /// The partition's leader has aborted it after the restart.
-        ABORTED_AS_HANGING,
-        /// The restarted coordinator has ended it, as Kafka's does, whatever the other logs show.
-        ENDED_BY_SUCCESSOR
+        ABORTED_AFTER_RESTART
+    }
+
+    /// The behavior of the producers after the power cut.
+    private enum Sequel {
+        VANISH,
+        RESTART,
+        CONTINUE
     }
 
     @Test
-    void abortsOnlyTransactionsThatHaveEndedNowhere() {
+    void endsEachTransactionAsTheSurvivingLogsShow() {
         var aborted = new AtomicLong();
         Seeds.forEach(10, seed -> aborted.addAndGet(run(seed)));
         assertThat(aborted).hasPositiveValue();
     }
 
-    /// @return the number of transactions that were aborted as hanging
+    /// @return the number of transactions that were aborted after the restart
     static long run(long seed) {
         var random = new SplittableRandom(seed);
         boolean bumpsEpochs = random.nextInt(3) > 0;
         var setup = new ClusterSetup(PLAN).with(Map.of("odradek.flush.window.ms", "0"));
         try (var cluster = SimCluster.started(setup, seed)) {
             ClusterNode node = cluster.node(1);
-            ClusterClient client =
-                    bumpsEpochs
-                            ? cluster.newClient()
-                            : cluster.newClient(TransactionalWork.OLDER_CLIENT);
-            TransactionHistory history = startProducers(cluster, client, bumpsEpochs);
+            var history = new TransactionHistory();
+            var partitions = new ArrayList<TopicPartition>();
+            cluster.newAdmin(partitions::add).createTopic(Topics.FIRST, 3);
+            cluster.timeline.runFor(1_000);
+            ClusterClient client = startProducers(cluster, history, partitions, bumpsEpochs, 0);
             cluster.timeline.runFor(3_000);
             node.machine.disk().syncFromOtherProcess();
             cluster.timeline.runFor(random.nextLong(1_000));
-            Map<Transaction, Set<Status>> before = read(node, history);
 
-            client.machine().kill();
+            Sequel sequel = Sequel.values()[random.nextInt(Sequel.values().length)];
+            if (sequel != Sequel.CONTINUE) {
+                client.machine().kill();
+            }
             node.machine.cutPower();
+            history.onLoss();
             node.start();
+            if (sequel == Sequel.RESTART) {
+                client = startProducers(cluster, history, partitions, bumpsEpochs, PRODUCERS);
+            }
+            if (sequel != Sequel.VANISH) {
+                cluster.timeline.await(node::isServing, "the node has restarted");
+                cluster.timeline.runFor(4_000);
+                client.machine().kill();
+            }
             cluster.timeline.runFor(60_000);
 
             Map<Transaction, Set<Status>> after = read(node, history);
-            after.forEach((transaction, statuses) -> {
-                ViolationException.check(
-                        !statuses.containsAll(Set.of(Status.COMMITTED, Status.ABORTED_AS_HANGING)),
-                        NO_COMMIT_ABORTED,
-                        "a %s is %s",
-                        transaction,
-                        statuses);
-                boolean mustEnd = Set.of(Status.OPEN).equals(before.get(transaction));
-                ViolationException.check(
-                        !mustEnd
-                                || !statuses.contains(Status.OPEN)
-                                || Exemption.TRANSACTION_OUTCOME_UNKNOWN.appliesIf(
-                                        !bumpsEpochs
-                                                || statuses.contains(Status.ENDED_BY_SUCCESSOR)),
-                        FORGOTTEN_END,
-                        "a %s is %s",
-                        transaction,
-                        statuses);
-            });
+            after.forEach(
+                    (transaction, statuses) -> check(transaction, statuses, bumpsEpochs, sequel));
             return after.values().stream()
-                    .filter(each -> each.contains(Status.ABORTED_AS_HANGING))
+                    .filter(each -> each.contains(Status.ABORTED_AFTER_RESTART))
                     .count();
         }
     }
 
-    private static TransactionHistory startProducers(
-            SimCluster cluster, ClusterClient client, boolean bumpsEpochs) {
-        var history = new TransactionHistory();
-        var partitions = new ArrayList<TopicPartition>();
-        cluster.newAdmin(partitions::add).createTopic(Topics.FIRST, 3);
-        cluster.timeline.runFor(1_000);
+    private static void check(
+            Transaction transaction, Set<Status> statuses, boolean bumpsEpochs, Sequel sequel) {
+        String found =
+                "a %s is %s; %s, epoch bumps %s"
+                        .formatted(transaction, statuses, sequel, bumpsEpochs);
+        if (statuses.contains(Status.COMMITTED)) {
+            ViolationException.check(
+                    transaction.mayBeCommitted()
+                            || Exemption.ABORT_LOST_EVERYWHERE.appliesIf(
+                                    !bumpsEpochs
+                                            && sequel == Sequel.CONTINUE
+                                            && statuses.size() == 1),
+                    ONLY_REQUESTED_COMMITS,
+                    "%s",
+                    found);
+            ViolationException.check(
+                    !statuses.contains(Status.ABORTED_AFTER_RESTART),
+                    NO_COMMIT_ABORTED,
+                    "%s",
+                    found);
+        }
+        ViolationException.check(
+                !statuses.contains(Status.OPEN)
+                        || Exemption.TRANSACTION_OUTCOME_UNKNOWN.appliesIf(!bumpsEpochs),
+                FORGOTTEN_END,
+                "%s",
+                found);
+    }
+
+    private static ClusterClient startProducers(
+            SimCluster cluster,
+            TransactionHistory history,
+            List<TopicPartition> partitions,
+            boolean bumpsEpochs,
+            int firstNumber) {
+        ClusterClient client =
+                bumpsEpochs
+                        ? cluster.newClient()
+                        : cluster.newClient(TransactionalWork.OLDER_CLIENT);
         client.loop().execute(client::refresh);
         for (int number = 0; number < PRODUCERS; number++) {
             var identity =
@@ -121,17 +162,17 @@ class HangingScheduleTest {
                             partitions.getFirst());
             var producer =
                     new TransactionalProducer(
-                            number,
+                            firstNumber + number,
                             identity,
                             client,
                             partitions,
-                            new History(),
+                            new History(UNFLUSHED),
                             history,
                             cluster.newRandom(),
                             _ -> {});
             client.loop().execute(producer::begin);
         }
-        return history;
+        return client;
     }
 
     private static Map<Transaction, Set<Status>> read(
@@ -145,7 +186,7 @@ class HangingScheduleTest {
             if (!partition.topicPartition().topic().equals(Topics.FIRST)) {
                 continue;
             }
-            var open = new TreeMap<Long, Transaction>();
+            var open = new TreeMap<Long, List<Transaction>>();
             var cursor = new RecordCursor(1024);
             ReplicaFiles.scan(
                     node.machine.disk(),
@@ -155,47 +196,31 @@ class HangingScheduleTest {
                     batch -> {
                         cursor.open(batch).next();
                         if (!batch.isControl()) {
-                            open.put(
-                                    batch.producerId(),
-                                    history.transactionOf(
-                                            cursor.buffer().getLong(cursor.valueAt())));
-                        } else if (open.remove(batch.producerId()) instanceof Transaction ended) {
-                            note.accept(
-                                    ended,
+                            open.computeIfAbsent(batch.producerId(), _ -> new ArrayList<>())
+                                    .add(
+                                            history.transactionOf(
+                                                    cursor.buffer().getLong(cursor.valueAt())));
+                        } else if (open.remove(batch.producerId())
+                                instanceof List<Transaction> ended) {
+                            Status status =
                                     statusOf(
                                             batch,
-                                            requireNonNull(ControlRecords.endTxnMarker(cursor))));
+                                            requireNonNull(ControlRecords.endTxnMarker(cursor)));
+                            ended.forEach(each -> note.accept(each, status));
                         }
                     });
-            open.values().forEach(each -> note.accept(each, Status.OPEN));
-            for (ActiveProducer producer : partition.log().activeProducers()) {
-                if (open.get(producer.producerId()) instanceof Transaction transaction
-                        && hasLaterEpoch(node, producer)) {
-                    note.accept(transaction, Status.ENDED_BY_SUCCESSOR);
-                }
-            }
+            open.values().stream()
+                    .flatMap(List::stream)
+                    .forEach(each -> note.accept(each, Status.OPEN));
         }
         return statuses;
     }
 
-    /// The coordinator's marker may be in a partition that has lost the transaction's records.
-    private static boolean hasLaterEpoch(ClusterNode node, ActiveProducer producer) {
-        return node.partitions().stream()
-                .anyMatch(each ->
-                        each.log().activeProducer(producer.producerId())
-                                        instanceof ActiveProducer other
-                                && other.epoch() > producer.epoch()
-                                && other.coordinatorEpoch() > 0);
-    }
-
-    /// All leader and coordinator epochs are 0 until the restart.
+    /// All leader epochs are 0 until the restart.
     private static Status statusOf(RecordBatchView batch, EndTxnMarker marker) {
-        if (marker.coordinatorEpoch() > 0) {
-            return Status.ENDED_BY_SUCCESSOR;
-        }
         if (marker.committed()) {
             return Status.COMMITTED;
         }
-        return batch.partitionLeaderEpoch() > 0 ? Status.ABORTED_AS_HANGING : Status.ABORTED;
+        return batch.partitionLeaderEpoch() > 0 ? Status.ABORTED_AFTER_RESTART : Status.ABORTED;
     }
 }

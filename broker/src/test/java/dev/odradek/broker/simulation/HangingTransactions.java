@@ -9,11 +9,18 @@ import dev.odradek.wire.message.WriteTxnMarkersRequest;
 import dev.odradek.wire.message.WriteTxnMarkersRequest.WritableTxnMarker;
 import dev.odradek.wire.message.WriteTxnMarkersRequest.WritableTxnMarkerTopic;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Does what an operator does with `kafka-transactions.sh abort` after a permitted loss of markers
 /// or of a coordinator's state.
 final class HangingTransactions {
+    /// Longer than any transaction's timeout, so that the operator aborts no running one.
+    private static final long PATIENCE_MS = 20_000;
+
+    private final Map<Map.Entry<TopicPartition, ActiveProducer>, Long> firstSeenMs =
+            new HashMap<>();
     private final SimCluster cluster;
     private final ClusterClient client;
 
@@ -22,7 +29,7 @@ final class HangingTransactions {
         this.client = cluster.newClient();
     }
 
-    /// Requests the abort of each open transaction that a loss can explain, once.
+    /// Requests the abort of each stalled transaction that a loss can explain, once.
     void abortAll() {
         boolean hasLostState = cluster.durability.hasLostIn(InternalTopics.TRANSACTION_STATE);
         for (ClusterNode node : cluster.state.nodes()) {
@@ -38,25 +45,32 @@ final class HangingTransactions {
 
     private void abortAll(ClusterNode leader, Partition partition) {
         TopicPartition name = partition.topicPartition();
-        var topic =
-                new WritableTxnMarkerTopic()
-                        .name(name.topic())
-                        .partitionIndexes(List.of(name.partition()));
         for (ActiveProducer producer : partition.log().activeProducers()) {
-            if (producer.transactionFirstOffset() >= 0) {
-                var marker =
-                        new WritableTxnMarker()
-                                .producerId(producer.producerId())
-                                .producerEpoch(producer.epoch())
-                                .coordinatorEpoch(producer.coordinatorEpoch())
-                                .topics(List.of(topic));
+            long nowMs = cluster.clock.monotonicMs();
+            if (producer.transactionFirstOffset() >= 0
+                    && nowMs - firstSeenMs.computeIfAbsent(Map.entry(name, producer), _ -> nowMs)
+                            >= PATIENCE_MS) {
                 cluster.events.count(ClientEvent.HANGING_TRANSACTION_ABORTED);
                 client.send(
                         ClusterPlan.brokerAddress(leader.id),
                         Apis.WRITE_TXN_MARKERS,
-                        _ -> new WriteTxnMarkersRequest().markers(List.of(marker)),
+                        _ -> abortRequest(name, producer),
                         _ -> {});
             }
         }
+    }
+
+    static WriteTxnMarkersRequest abortRequest(TopicPartition name, ActiveProducer producer) {
+        var topic =
+                new WritableTxnMarkerTopic()
+                        .name(name.topic())
+                        .partitionIndexes(List.of(name.partition()));
+        var marker =
+                new WritableTxnMarker()
+                        .producerId(producer.producerId())
+                        .producerEpoch(producer.epoch())
+                        .coordinatorEpoch(producer.coordinatorEpoch())
+                        .topics(List.of(topic));
+        return new WriteTxnMarkersRequest().markers(List.of(marker));
     }
 }

@@ -56,8 +56,8 @@ class PlantedRestartBugsTest extends PlantedBugSuite {
                             .plantedBy(
                                     dropCall(
                                             "broker.coordinator.hanging.Resolution",
-                                            "judge",
-                                            "put"))
+                                            "abortForgotten",
+                                            "end"))
                             .foundBy(HangingScheduleTest.FORGOTTEN_END, 1, BUILD),
                     bug(33, "FORGOTTEN_COMMIT_ABORTED")
                             .describedAs(
@@ -65,9 +65,23 @@ class PlantedRestartBugsTest extends PlantedBugSuite {
                             .plantedBy(
                                     dropCall(
                                             "broker.coordinator.hanging.Resolution",
-                                            "searchMarkers",
-                                            "mayHaveEnded"))
-                            .foundBy(HangingScheduleTest.NO_COMMIT_ABORTED, 10, BUILD));
+                                            "judge",
+                                            "byMarkers"))
+                            .foundBy(HangingScheduleTest.NO_COMMIT_ABORTED, 1, BUILD),
+                    bug(27, "NEXT_TRANSACTION_JOINS_THE_OPEN_ONE")
+                            .describedAs(
+                                    "after a power cut, a leader adds a later epoch to an open transaction")
+                            .plantedBy(PlantedTransactionBugs.NO_WRITE_WAITS)
+                            .foundBy(HangingScheduleTest.ONLY_REQUESTED_COMMITS, 1, BUILD),
+                    bug(27, "MARKER_OVERRULES_A_LOST_COMMIT")
+                            .describedAs(
+                                    "a coordinator that has lost its decision aborts half of a commit")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.coordinator.hanging.TransactionHolds",
+                                            "admit",
+                                            "isSuspect"))
+                            .foundBy(HangingScheduleTest.NO_COMMIT_ABORTED, 1, BUILD));
 
     @Override
     protected List<Simulation> simulations() {

@@ -6,6 +6,7 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
+import dev.odradek.sim.planted.CodeEdit;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
@@ -13,6 +14,9 @@ import java.util.List;
 final class PlantedTransactionBugs {
     private static final String COORDINATOR = "groups.transaction.TransactionCoordinatorShard";
     private static final String PRODUCERS = "log.producer.ProducerStates";
+
+    static final CodeEdit NO_WRITE_WAITS =
+            dropCall("broker.coordinator.hanging.TransactionHolds", "delaysWrite", "delays");
 
     static final List<PlantedBug> ALL =
             List.of(
@@ -76,7 +80,8 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.TransactionCompleter",
                                             "onMarkerResults",
                                             "isSettled",
-                                            "groups.transaction.PlantedTransactions#hasResponse"))
+                                            "groups.transaction.PlantedTransactions#hasResponse"),
+                                    NO_WRITE_WAITS)
                             .foundBy(TransactionHistory.ABORTED_UNREAD, 36, LONG),
                     bug(33, "PREPARED_TRANSACTIONS_FORGOTTEN")
                             .describedAs(

@@ -81,7 +81,7 @@ class RecordHistoriesTest {
     }
 
     private TransactionHistory.Transaction write(long... values) {
-        var transaction = transactions.begun("copier", 0, 1);
+        var transaction = transactions.begun("copier", true, 0, 1);
         for (long value : values) {
             transactions.writes(transaction, value);
         }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -31,6 +32,7 @@ final class TransactionHistory implements PartitionReader.Sink {
     private final Map<String, Short> newestEpochs = new HashMap<>();
     private final Map<Long, Short> epochs = new HashMap<>();
     private final Map<String, Long> committedOffsets = new TreeMap<>();
+    private boolean hasLost;
 
     /// The outcome of a transaction, as far as its producer knows.
     private enum Outcome {
@@ -48,12 +50,20 @@ final class TransactionHistory implements PartitionReader.Sink {
         private final long inputTo;
         private final Set<Long> values = new HashSet<>();
         private final Set<Long> read = new HashSet<>();
+        private final boolean hasOwnEpoch;
         private Outcome end = Outcome.NONE;
+        private boolean precedesLoss;
 
-        private Transaction(String transactionalId, long inputFrom, long inputTo) {
+        private Transaction(
+                String transactionalId, boolean hasOwnEpoch, long inputFrom, long inputTo) {
             this.transactionalId = transactionalId;
+            this.hasOwnEpoch = hasOwnEpoch;
             this.inputFrom = inputFrom;
             this.inputTo = inputTo;
+        }
+
+        boolean mayBeCommitted() {
+            return end == Outcome.COMMIT_REQUESTED || end == Outcome.COMMITTED;
         }
 
         void commitRequested() {
@@ -76,17 +86,25 @@ final class TransactionHistory implements PartitionReader.Sink {
     ///
     /// @param inputFrom the offset of the first input record of the transaction
     /// @param inputTo the input offset that the transaction commits
-    Transaction begun(String transactionalId, long inputFrom, long inputTo) {
-        var transaction = new Transaction(transactionalId, inputFrom, inputTo);
+    Transaction begun(String transactionalId, boolean hasOwnEpoch, long inputFrom, long inputTo) {
+        var transaction = new Transaction(transactionalId, hasOwnEpoch, inputFrom, inputTo);
         transactions.add(transaction);
         return transaction;
     }
 
-    /// Drops all transactions, whose records then count as plain ones.
-    void forget() {
-        transactionOf.clear();
-        transactions.clear();
-        committedOffsets.clear();
+    /// Records a permitted loss of records, markers or a coordinator's state.
+    void onLoss() {
+        hasLost = true;
+        transactions.forEach(each -> each.precedesLoss = true);
+    }
+
+    /// Whether epochs, sequence numbers and committed offsets may have gone back.
+    boolean mayHaveRegressed() {
+        return Exemption.TRANSACTION_STATE_LOST.appliesIf(hasLost);
+    }
+
+    private boolean mayShareEpoch(Transaction transaction) {
+        return Exemption.TRANSACTIONS_SHARE_AN_EPOCH.appliesIf(hasLost && !transaction.hasOwnEpoch);
     }
 
     /// Records that a value is about to be written.
@@ -116,7 +134,7 @@ final class TransactionHistory implements PartitionReader.Sink {
     /// @param before the highest epoch of the producer ID when the request was sent
     void epochAssigned(String transactionalId, long producerId, short epoch, int before) {
         ViolationException.check(
-                epoch > before,
+                epoch > before || mayHaveRegressed(),
                 EPOCHS_MONOTONE,
                 "%s received epoch %d for producer ID %d, which already had epoch %d",
                 transactionalId,
@@ -139,7 +157,7 @@ final class TransactionHistory implements PartitionReader.Sink {
             return;
         }
         ViolationException.check(
-                transaction.end == Outcome.COMMIT_REQUESTED || transaction.end == Outcome.COMMITTED,
+                transaction.mayBeCommitted() || mayShareEpoch(transaction),
                 ABORTED_UNREAD,
                 "%s exposes value %x at offset %d of a %s",
                 partition,
@@ -174,6 +192,10 @@ final class TransactionHistory implements PartitionReader.Sink {
     /// @param mayBeMissing whether a value may have been deleted before it was read
     void check(LongPredicate mayBeMissing) {
         for (Transaction each : transactions) {
+            if (Exemption.TRANSACTION_PRECEDES_LOSS.appliesIf(each.precedesLoss)
+                    || mayShareEpoch(each)) {
+                continue;
+            }
             each.values.removeIf(value -> !each.read.contains(value) && mayBeMissing.test(value));
             ViolationException.check(
                     each.end != Outcome.COMMITTED || !each.read.isEmpty() || each.values.isEmpty(),
@@ -186,7 +208,9 @@ final class TransactionHistory implements PartitionReader.Sink {
                     "only some records are visible of a %s",
                     each);
         }
-        committedOffsets.forEach(this::checkOffsets);
+        if (!mayHaveRegressed()) {
+            committedOffsets.forEach(this::checkOffsets);
+        }
     }
 
     /// Checks that each input record went into exactly one visible transaction.

@@ -237,7 +237,7 @@ final class TransactionalProducer {
     /// @param newest the newest epoch of the transactional ID at that time
     private void checkNotFenced(short requestEpoch, short newest, Object what) {
         ViolationException.check(
-                requestEpoch == NO_EPOCH || requestEpoch >= newest,
+                requestEpoch == NO_EPOCH || requestEpoch >= newest || history.mayHaveRegressed(),
                 TransactionHistory.FENCED_WRITE_NOTHING,
                 "%s succeeded in epoch %d after another producer had received epoch %d: %s",
                 this,
@@ -300,7 +300,12 @@ final class TransactionalProducer {
 
         Work(long inputFrom) {
             this.inputTo = inputFrom + random.nextLong(1, INPUT_MAX);
-            this.transaction = history.begun(identity.transactionalId(), inputFrom, inputTo);
+            this.transaction =
+                    history.begun(
+                            identity.transactionalId(),
+                            identity.hasEpochPerTransaction(),
+                            inputFrom,
+                            inputTo);
         }
 
         void begin() {
@@ -444,7 +449,8 @@ final class TransactionalProducer {
             } else {
                 ViolationException.check(
                         error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
-                                || mayHaveForgottenSequence(partition),
+                                || mayHaveForgottenSequence(partition)
+                                || history.mayHaveRegressed(),
                         IdempotentProducer.SEQUENCES_GAPLESS,
                         "%s returned %s for %s",
                         partition,

@@ -3,7 +3,6 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.broker.simulation.TransactionalProducer.Identity;
 import dev.odradek.metadata.Feature;
-import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.InternalTopics;
@@ -45,8 +44,9 @@ final class TransactionalWork {
         this.hasChurn = cluster.setup.hasClientChurn;
         this.random = cluster.newRandom();
         cluster.durability.onLoss((partition, _) -> {
-            if (Exemption.TRANSACTION_STATE_LOST.appliesIf(dependsOn(partition))) {
-                abandon();
+            if (dependsOn(partition)) {
+                history.onLoss();
+                applications.forEach(Application::restart);
             }
         });
     }
@@ -55,12 +55,6 @@ final class TransactionalWork {
         return partitions.contains(partition)
                 || partition.topic().equals(InternalTopics.TRANSACTION_STATE)
                 || partition.topic().equals(InternalTopics.GROUP_OFFSETS);
-    }
-
-    private void abandon() {
-        clients.forEach(client -> client.machine().kill());
-        applications.clear();
-        history.forget();
     }
 
     /// Returns the highest version of an API that clients from before KIP-890 support.
@@ -135,6 +129,7 @@ final class TransactionalWork {
         private final ClusterClient client;
         private final List<TransactionalProducer> producers = new ArrayList<>();
         private final int firstNumber;
+        private boolean isFinishing;
         private boolean done;
 
         Application(int index) {
@@ -165,6 +160,21 @@ final class TransactionalWork {
                             this::onFenced);
             producers.add(producer);
             producer.begin();
+        }
+
+        /// Replaces all running producers, because a coordinator that has lost records could give
+        /// the epoch of one of them to another.
+        void restart() {
+            TransactionalProducer last = producers.getLast();
+            if (!isFinishing) {
+                producers.forEach(TransactionalProducer::stop);
+                client.loop()
+                        .execute(() -> {
+                            if (!isFinishing) {
+                                onFenced(last);
+                            }
+                        });
+            }
         }
 
         private void onFenced(TransactionalProducer producer) {
@@ -211,6 +221,7 @@ final class TransactionalWork {
         }
 
         private void finish() {
+            isFinishing = true;
             identity.fetchOffset(
                     client,
                     new CoordinatorClient(client),

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
-import dev.odradek.compat.harness.StockTool;
 import dev.odradek.compat.traffic.ClusterAdmin;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -39,7 +37,7 @@ class HangingTransactionsIT {
     private final Clients clients = Clients.of(node.bootstrap());
 
     @Test
-    void abortsAForgottenTransactionButReportsOneThatHasCommittedElsewhere() throws Exception {
+    void abortsAForgottenTransactionAndCommitsOneThatHasCommittedElsewhere() throws Exception {
         node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
         try (var admin = new ClusterAdmin(node.bootstrap())) {
             Stream.of("a", "b", "c", "d")
@@ -66,23 +64,31 @@ class HangingTransactionsIT {
 
         awaitStable("a", "b");
         assertThat(committedValues("a")).containsExactly("first");
-        String output =
-                Await.until(
-                        "the report",
-                        node.process()::out,
-                        out -> out.contains("--topic c --partition 0 --start-offset 0"));
-        assertThat(output)
-                .contains("it may have ended in another partition")
-                .doesNotContainPattern("Aborting .* of c-0");
-        String arguments =
-                Pattern.compile("kafka-transactions.sh (.* --topic c .* --start-offset 0)")
-                        .matcher(output)
-                        .results()
-                        .findFirst()
-                        .orElseThrow()
-                        .group(1);
-        StockTool.run("transactions", "", List.of(arguments.split(" "))).succeeded();
         awaitStable("c");
+        assertThat(committedValues("c")).containsExactly("committed");
+    }
+
+    @Test
+    void restartedProducerDoesNotDecideItsPreviousTransaction() throws Exception {
+        node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
+        try (var admin = new ClusterAdmin(node.bootstrap())) {
+            admin.create("a", 1, List.of(List.of(1)));
+        }
+        KafkaProducer<String, String> first = producer("application");
+        long stateBytes = Files.size(segment(STATE));
+        begin(first, "forgotten", "a");
+        node.kill();
+        first.close(Duration.ZERO);
+        truncate(STATE, stateBytes);
+        node.start(Node.Kind.ODRADEK);
+
+        try (KafkaProducer<String, String> second = producer("application")) {
+            begin(second, "next", "a");
+            second.commitTransaction();
+        }
+
+        awaitStable("a");
+        assertThat(committedValues("a")).containsExactly("next");
     }
 
     private KafkaProducer<String, String> producer(String transactionalId) {

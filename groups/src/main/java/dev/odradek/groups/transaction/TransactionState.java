@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /// The state of a transactional ID. The ordinals are the state IDs stored in the log.
 ///
 /// Source: Kafka 4.3.1 TransactionState.
-enum TransactionState {
+public enum TransactionState {
     EMPTY("Empty"),
     ONGOING("Ongoing"),
     PREPARE_COMMIT("PrepareCommit"),
@@ -27,7 +27,7 @@ enum TransactionState {
     }
 
     /// @return the state, or null if the ID is unknown
-    static @Nullable TransactionState of(byte id) {
+    public static @Nullable TransactionState of(byte id) {
         return id < 0 || id >= ALL.length ? null : ALL[id];
     }
 
@@ -52,7 +52,7 @@ enum TransactionState {
 
     /// Returns whether the transaction is prepared: its outcome is decided, but markers may still
     /// be missing.
-    boolean isPrepared() {
+    public boolean isPrepared() {
         return this == PREPARE_COMMIT || this == PREPARE_ABORT;
     }
 }

@@ -4,6 +4,7 @@ import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.coordinator.TransactionGate.Admission;
 import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
@@ -30,9 +31,15 @@ public final class MarkerAppender {
 
     private final PartitionLookup lookup;
     private final CoordinatorRuntime<?> groups;
+    private final TransactionGate gate;
     private final Clock clock;
 
-    public MarkerAppender(PartitionLookup lookup, CoordinatorRuntime<?> groups, Clock clock) {
+    public MarkerAppender(
+            PartitionLookup lookup,
+            CoordinatorRuntime<?> groups,
+            TransactionGate gate,
+            Clock clock) {
+        this.gate = gate;
         this.lookup = lookup;
         this.groups = groups;
         this.clock = clock;
@@ -54,24 +61,37 @@ public final class MarkerAppender {
                     written.onComplete(ErrorCode.REQUEST_TIMED_OUT);
                     return () -> {};
                 }
-                if (hasNothingToEnd(partition, end)) {
-                    written.onComplete(ErrorCode.NONE);
-                    return () -> {};
+                Admission admission =
+                        hasNothingToEnd(partition, end)
+                                ? Admission.SKIP
+                                : gate.admit(partition, end);
+                if (admission == Admission.WRITE) {
+                    return appendResolved(loop, end, partition, written);
                 }
-                var waiter = new StallAwareWaiter(loop, partition, written);
-                if (id.topic().equals(InternalTopics.GROUP_OFFSETS)) {
-                    waiter.giveUpOnStall(() -> {});
-                    groups.endTransaction(
-                            id.partition(),
-                            end,
-                            error -> waiter.onComplete(toPartitionError(error)));
-                    return () -> {};
-                }
-                var write = new MarkerWrite(end, partition, waiter);
-                partition.log().io().writes().submit(loop, write);
-                return write::abandon;
+                // Apache Kafka's coordinator retries this error too.
+                written.onComplete(
+                        admission == Admission.WAIT
+                                ? ErrorCode.NOT_ENOUGH_REPLICAS
+                                : ErrorCode.NONE);
+                return () -> {};
             }
         }
+    }
+
+    /// Like [#append], for a marker that is known to belong to the open transaction.
+    public Runnable appendResolved(
+            TaskQueue loop, TransactionEnd end, Partition partition, CommitWaiter written) {
+        TopicPartition id = partition.topicPartition();
+        var waiter = new StallAwareWaiter(loop, partition, written);
+        if (id.topic().equals(InternalTopics.GROUP_OFFSETS)) {
+            waiter.giveUpOnStall(() -> {});
+            groups.endTransaction(
+                    id.partition(), end, error -> waiter.onComplete(toPartitionError(error)));
+            return () -> {};
+        }
+        var write = new MarkerWrite(end, partition, waiter);
+        partition.log().io().writes().submit(loop, write);
+        return write::abandon;
     }
 
     /// Whether a producer of this cluster has added a mirror to its transaction. Its records were

@@ -89,6 +89,7 @@ class MarkerSenderTest {
                                     return hosted.find(topicId, topic, partition, byTopicId);
                                 },
                                 groups,
+                                TransactionGate.OPEN,
                                 clock));
     }
 

@@ -3,6 +3,7 @@ package dev.odradek.broker.request;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.coordinator.AddPartitionsToTxnSender;
+import dev.odradek.broker.coordinator.TransactionGate;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.peer.FakePeers;
@@ -54,7 +55,7 @@ public final class ScriptedCoordinator implements AddPartitionsToTxnSender.Local
                         1_000,
                         this);
         BrokerConfig config = config(overrides);
-        return new TransactionVerifier(sender, clock, () -> config);
+        return new TransactionVerifier(sender, TransactionGate.OPEN, clock, () -> config);
     }
 
     public static BrokerConfig config(Map<String, String> overrides) {

@@ -27,7 +27,9 @@ import dev.odradek.broker.coordinator.StreamsGroupSupport;
 import dev.odradek.broker.coordinator.StreamsGroupSupport.StreamsPlugins;
 import dev.odradek.broker.coordinator.TopicPermissions;
 import dev.odradek.broker.coordinator.TransactionCoordinator;
+import dev.odradek.broker.coordinator.TransactionGate;
 import dev.odradek.broker.coordinator.hanging.HangingTransactionMonitor;
+import dev.odradek.broker.coordinator.hanging.TransactionHolds;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.node.ControllerClient;
@@ -69,6 +71,7 @@ public final class CoordinatorsPart implements NodePart {
     private final List<Assignor> assignors;
     private final CoordinatorRuntime<GroupCoordinatorShard> groups;
     private final ProducerIds producerIds;
+    private final TransactionHolds holds;
     private final MarkerAppender markers;
     private final CoordinatorRuntime<?> transactions;
     private final HangingTransactionMonitor hanging;
@@ -117,12 +120,19 @@ public final class CoordinatorsPart implements NodePart {
         this.groups = openGroups(policies);
 
         this.producerIds = openProducerIds(membership);
-        this.markers = new MarkerAppender(lookup, groups, node.clock());
+        this.holds = new TransactionHolds(node.clock(), node::image);
+        this.markers = new MarkerAppender(lookup, groups, holds, node.clock());
         var client = BrokerClient.of(node, ChannelNames.TRANSACTION_MARKERS, requestTimeoutMs);
         var markerSender = new MarkerSender(node.nodeId(), client, node.peers(), markers);
         this.transactions = openTransactions(markerSender);
         this.hanging =
-                new HangingTransactionMonitor(node, partitions, replication.queue(), markerSender);
+                new HangingTransactionMonitor(
+                        node,
+                        partitions,
+                        replication.queue(),
+                        markers,
+                        holds,
+                        transactions::partitionFor);
 
         this.elections =
                 new CoordinatorElections(
@@ -248,6 +258,10 @@ public final class CoordinatorsPart implements NodePart {
         return markers;
     }
 
+    public TransactionGate transactionGate() {
+        return holds;
+    }
+
     /// Creates a client that queries the leaders of partitions for their end offsets.
     ///
     /// @param timeoutMs how long another broker may take to respond
@@ -276,7 +290,7 @@ public final class CoordinatorsPart implements NodePart {
 
     @Override
     public void onStarted() {
-        hanging.scheduleCheck();
+        hanging.start();
     }
 
     @Override

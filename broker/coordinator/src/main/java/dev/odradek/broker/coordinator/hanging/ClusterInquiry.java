@@ -9,17 +9,26 @@ import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
-import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeProducersRequest;
 import dev.odradek.wire.message.DescribeProducersRequest.TopicRequest;
 import dev.odradek.wire.message.DescribeProducersResponse;
 import dev.odradek.wire.message.DescribeTransactionsRequest;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchRequest.FetchPartition;
+import dev.odradek.wire.message.FetchRequest.FetchTopic;
 import dev.odradek.wire.message.InitProducerIdRequest;
+import dev.odradek.wire.message.ListOffsetsRequest;
+import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
+import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
 import dev.odradek.wire.message.ListTransactionsRequest;
 import dev.odradek.wire.message.ListTransactionsResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,16 +42,35 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The requests about hanging transactions, all of which Kafka's brokers serve too. They are sent
-/// one at a time. Each future completes on the queue, and fails if any response is missing.
-record ClusterInquiry(BrokerClient client, TaskQueue queue) {
+/// one at a time. Each future completes on the queue.
+///
+/// @param statePartitions maps a transactional ID to its partition of `__transaction_state`
+record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String> statePartitions) {
     private static final int PARTITIONS_PER_REQUEST = 100;
+    private static final int FETCH_BYTES = 256 * 1024;
+    private static final int FETCH_WAIT_MS = 500;
 
-    /// Returns the views of the producers that a coordinator lists, by producer ID.
-    CompletableFuture<Map<Long, CoordinatorView>> coordinatorsOf(Set<Long> producerIds) {
+    /// @param views those of the producers that a coordinator lists, by producer ID
+    /// @param failures one for each broker that may know further producers
+    record Coordinators(Map<Long, CoordinatorView> views, List<RequestFailedException> failures) {}
+
+    /// @param failures the partitions whose producers are unknown
+    record ProducerStates(
+            Map<Long, Map<TopicPartition, ActiveProducer>> byProducer,
+            Map<TopicPartition, RequestFailedException> failures) {
+        Map<TopicPartition, ActiveProducer> of(long producerId) {
+            return byProducer.getOrDefault(producerId, Map.of());
+        }
+    }
+
+    CompletableFuture<Coordinators> coordinatorsOf(Set<Long> producerIds) {
+        var failures = new ArrayList<RequestFailedException>();
         var views = new HashMap<Long, CoordinatorView>();
         TopicImage topic = client.image().get().topics().topic(InternalTopics.TRANSACTION_STATE);
         Set<Integer> brokers = topic == null ? Set.of() : byLeader(List.of(topic)).keySet();
@@ -51,8 +79,9 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue) {
                         brokers.iterator(),
                         id ->
                                 send(id, Apis.LIST_TRANSACTIONS, request)
-                                        .thenCompose(listed -> describe(id, listed, views)))
-                .thenApply(_ -> views);
+                                        .thenCompose(listed -> describe(id, listed, views))
+                                        .exceptionally(onFailure(failures::add)))
+                .thenApply(_ -> new Coordinators(views, failures));
     }
 
     private CompletableFuture<Void> describe(
@@ -63,10 +92,7 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue) {
         if (ids.isEmpty()) {
             return CompletableFuture.allOf();
         }
-        var request =
-                new DescribeTransactionsRequest()
-                        .transactionalIds(ids)
-                        .unknownTaggedFields(List.of(PrivateTag.EPOCH_BUMPS.field(new byte[0])));
+        var request = new DescribeTransactionsRequest().transactionalIds(ids);
         return send(brokerId, Apis.DESCRIBE_TRANSACTIONS, request)
                 .thenAccept(response -> {
                     for (var state : response.transactionStates()) {
@@ -96,11 +122,13 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue) {
                 });
     }
 
-    /// Returns the states of producers in all partitions of the cluster, by producer ID.
-    CompletableFuture<Map<Long, Map<TopicPartition, ActiveProducer>>> statesOf(
-            Set<Long> producerIds) {
-        var states = new HashMap<Long, Map<TopicPartition, ActiveProducer>>();
-        producerIds.forEach(id -> states.put(id, new TreeMap<>()));
+    /// Returns the states of producers in all partitions of the cluster.
+    CompletableFuture<ProducerStates> statesOf(Set<Long> producerIds) {
+        var states = new ProducerStates(new HashMap<>(), new TreeMap<>());
+        if (producerIds.isEmpty()) {
+            return CompletableFuture.completedFuture(states);
+        }
+        producerIds.forEach(id -> states.byProducer.put(id, new TreeMap<>()));
         var requests = new ArrayList<Map.Entry<Integer, List<TopicPartition>>>();
         byLeader(client.image().get().topics().byId().values())
                 .forEach((leader, partitions) ->
@@ -114,7 +142,13 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue) {
                                                 each.getKey(),
                                                 Apis.DESCRIBE_PRODUCERS,
                                                 producersRequest(each.getValue()))
-                                        .thenAccept(response -> collect(response, states)))
+                                        .thenAccept(response -> collect(response, states))
+                                        .exceptionally(
+                                                onFailure(failure ->
+                                                        each.getValue()
+                                                                .forEach(id ->
+                                                                        states.failures.put(
+                                                                                id, failure)))))
                 .thenApply(_ -> states);
     }
 
@@ -128,15 +162,19 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue) {
         return new DescribeProducersRequest().topics(List.copyOf(topics.values()));
     }
 
-    private static void collect(
-            DescribeProducersResponse response,
-            Map<Long, Map<TopicPartition, ActiveProducer>> states) {
+    private static void collect(DescribeProducersResponse response, ProducerStates states) {
         for (var topic : response.topics()) {
             for (var partition : topic.partitions()) {
                 var id = new TopicPartition(topic.name(), partition.partitionIndex());
-                check(partition.errorCode(), "DescribeProducers for " + id);
+                ErrorCode error = ErrorCode.of(partition.errorCode());
+                if (error != ErrorCode.NONE) {
+                    states.failures.put(
+                            id,
+                            new RequestFailedException(
+                                    error, "DescribeProducers for " + id + " returned " + error));
+                }
                 for (var each : partition.activeProducers()) {
-                    if (states.get(each.producerId())
+                    if (states.byProducer.get(each.producerId())
                             instanceof Map<TopicPartition, ActiveProducer> own) {
                         own.put(
                                 id,
@@ -153,6 +191,83 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue) {
         }
     }
 
+    TopicPartition statePartitionOf(String transactionalId) {
+        return new TopicPartition(
+                InternalTopics.TRANSACTION_STATE, statePartitions.applyAsInt(transactionalId));
+    }
+
+    /// Returns -1 for a deleted partition.
+    int leaderEpochOf(TopicPartition id) {
+        return registrationOf(id) instanceof PartitionRegistration known ? known.leaderEpoch() : -1;
+    }
+
+    private int leaderOf(TopicPartition id) {
+        return registrationOf(id) instanceof PartitionRegistration known
+                ? known.leader()
+                : PartitionRegistration.NO_LEADER;
+    }
+
+    private @Nullable PartitionRegistration registrationOf(TopicPartition id) {
+        return client.image().get().topics().partition(id.topic(), id.partition());
+    }
+
+    /// Returns the result of ListOffsets for a timestamp, which is -1 if all records are older.
+    CompletableFuture<Long> offsetAt(TopicPartition id, long timestampMs) {
+        var partition =
+                new ListOffsetsPartition()
+                        .partitionIndex(id.partition())
+                        .currentLeaderEpoch(leaderEpochOf(id))
+                        .timestamp(timestampMs);
+        var topic = new ListOffsetsTopic().name(id.topic()).partitions(List.of(partition));
+        var request =
+                new ListOffsetsRequest()
+                        .replicaId(-1)
+                        .timeoutMs(client.timeoutMs())
+                        .topics(List.of(topic));
+        return send(leaderOf(id), Apis.LIST_OFFSETS, request)
+                .thenApply(response -> {
+                    var result = response.topics().getFirst().partitions().getFirst();
+                    check(result.errorCode(), "ListOffsets for " + id);
+                    return result.offset();
+                });
+    }
+
+    /// Returns some batches from an offset on, as a `read_uncommitted` consumer receives them.
+    CompletableFuture<ByteBuf> fetch(TopicPartition id, long offset) {
+        TopicImage known = client.image().get().topics().topic(id.topic());
+        var partition =
+                new FetchPartition()
+                        .partition(id.partition())
+                        .currentLeaderEpoch(leaderEpochOf(id))
+                        .fetchOffset(offset)
+                        .partitionMaxBytes(FETCH_BYTES);
+        var topic =
+                new FetchTopic()
+                        .topic(id.topic())
+                        .topicId(known == null ? Uuid.ZERO : known.id())
+                        .partitions(List.of(partition));
+        var request =
+                new FetchRequest()
+                        .maxBytes(FETCH_BYTES)
+                        .minBytes(1)
+                        .maxWaitMs(FETCH_WAIT_MS)
+                        .sessionEpoch(-1)
+                        .topics(List.of(topic));
+        return send(leaderOf(id), Apis.FETCH, request)
+                .thenApply(response -> {
+                    check(response.errorCode(), "Fetch from " + id);
+                    // A throttled response has no partitions.
+                    if (response.responses().isEmpty()) {
+                        return Unpooled.EMPTY_BUFFER;
+                    }
+                    var result = response.responses().getFirst().partitions().getFirst();
+                    check(result.errorCode(), "Fetch from " + id);
+                    return result.records() instanceof BufferedRecords(ByteBuf records)
+                            ? records
+                            : Unpooled.EMPTY_BUFFER;
+                });
+    }
+
     private static Map<Integer, List<TopicPartition>> byLeader(Collection<TopicImage> topics) {
         var led = new TreeMap<Integer, List<TopicPartition>>();
         for (TopicImage topic : topics) {
@@ -167,9 +282,27 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue) {
     /// Runs a step for each item, after that of the previous one has succeeded.
     static <T> CompletableFuture<Void> inTurn(
             Iterator<T> items, Function<T, CompletableFuture<Void>> step) {
-        return items.hasNext()
-                ? step.apply(items.next()).thenCompose(_ -> inTurn(items, step))
-                : CompletableFuture.allOf();
+        CompletableFuture<Void> done = CompletableFuture.allOf();
+        while (items.hasNext()) {
+            T item = items.next();
+            done = done.thenCompose(_ -> step.apply(item));
+        }
+        return done;
+    }
+
+    /// Returns a handler that consumes failed requests, and passes bugs on.
+    static Function<Throwable, @Nullable Void> onFailure(Consumer<RequestFailedException> action) {
+        return thrown -> {
+            if (!(thrown.getCause() instanceof RequestFailedException failure)) {
+                throw new CompletionException(thrown);
+            }
+            action.accept(failure);
+            return null;
+        };
+    }
+
+    static CompletionException failure(ErrorCode error, String reason) {
+        return new CompletionException(new RequestFailedException(error, reason));
     }
 
     private <Q extends Message, R extends Message> CompletableFuture<R> send(
@@ -195,8 +328,7 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue) {
     private static void check(short errorCode, String request) {
         ErrorCode error = ErrorCode.of(errorCode);
         if (error != ErrorCode.NONE) {
-            throw new CompletionException(
-                    new RequestFailedException(error, request + " returned " + error));
+            throw failure(error, request + " returned " + error);
         }
     }
 }

@@ -1,72 +1,311 @@
 package dev.odradek.broker.coordinator.hanging;
 
-import dev.odradek.broker.coordinator.hanging.CoordinatorView.Phase;
+import dev.odradek.broker.coordinator.hanging.CoordinatorHistory.Attempt;
+import dev.odradek.broker.coordinator.hanging.CoordinatorHistory.Change;
+import dev.odradek.broker.coordinator.hanging.ProducerTrace.Ending;
+import dev.odradek.groups.transaction.TransactionState;
 import dev.odradek.log.ActiveProducer;
 import dev.odradek.wire.TopicPartition;
-import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// Decides about a transaction that stays open in a partition. It is aborted only if no log has a
-/// trace of its end, and is never committed. The first row that applies decides.
+/// Decides about a transaction that is open in a partition. The first row that applies decides.
 ///
-/// | the coordinator has | verdict |
+/// | evidence | verdict |
 /// | --- | --- |
-/// | a transaction in progress with this partition | known |
-/// | a later producer epoch | unknown outcome |
-/// | another transaction in progress, or a timeout that has not passed | pending |
-/// | completed a transaction that may have had this epoch | unknown outcome |
-/// | anything else | forgotten |
+/// | the coordinator's log has a decision that cannot have replaced a lost one | that decision |
+/// | another partition has its marker | that marker |
+/// | a commit may be its own, or records that could show one are deleted | unknown outcome |
+/// | the coordinator has it in progress | known |
+/// | the coordinator has decided it after a failover | that decision |
+/// | none | forgotten |
 ///
-/// The coordinator may have forgotten a commit too, so [#mayHaveEnded] then looks for its markers.
+/// With epoch bumps (KIP-890), the producer epoch identifies a transaction. A coordinator that has
+/// lost records assigns epochs again, so coordinator epochs tell the two uses apart.
 ///
-/// An automatic commit would be unsafe: a coordinator that has lost records reuses producer epochs,
-/// so its state may belong to another transaction. A transaction that has lost only its commit
-/// marker therefore needs an operator, who can only abort it.
+/// Without them, the transaction is the first one with this partition that began after the
+/// partition's previous marker. That compares clocks, so it overrules a transaction in progress
+/// only if there is just one clock.
 final class HangingRules {
-    private HangingRules() {}
+    /// The assumed bound of the difference between the clocks of brokers.
+    static final long SKEW_MS = 1_000;
 
-    enum Verdict {
-        /// The coordinator will end it.
-        KNOWN,
-        PENDING,
-        FORGOTTEN,
-        UNKNOWN_OUTCOME
+    sealed interface Verdict {
+        /// The coordinator will end it, and has reached this producer epoch.
+        record Known(int epoch) implements Verdict {}
+
+        /// It lacks a marker with this producer epoch.
+        record Ended(boolean committed, int epoch, String reason) implements Verdict {}
+
+        /// No log shows its end, so it can be aborted once its producer is fenced.
+        record Forgotten() implements Verdict {}
+
+        record Unknown(String reason) implements Verdict {}
     }
 
-    /// @param epoch the producer's epoch in the partition
-    /// @param openMs a lower bound of the transaction's age
-    static Verdict decide(
-            TopicPartition partition, short epoch, long openMs, CoordinatorView view) {
-        if (view.phase() == Phase.IN_PROGRESS && view.partitions().contains(partition)) {
-            return Verdict.KNOWN;
-        }
-        if (view.epoch() > epoch) {
-            return Verdict.UNKNOWN_OUTCOME;
-        }
-        if (view.phase() == Phase.IN_PROGRESS || openMs < view.timeoutMs()) {
-            return Verdict.PENDING;
-        }
-        return view.phase() == Phase.COMPLETE && view.epoch() == epoch && !view.bumpsEpochs()
-                ? Verdict.UNKNOWN_OUTCOME
-                : Verdict.FORGOTTEN;
-    }
-
-    /// Whether any partition may have a marker of the transaction that is open in `epoch`.
+    /// The state of the transaction in its partition.
     ///
-    /// @param states the producer's state in every partition of the cluster that has one
-    static boolean mayHaveEnded(
-            short epoch, boolean bumpsEpochs, Collection<ActiveProducer> states) {
-        List<ActiveProducer> current =
-                states.stream().filter(each -> each.epoch() == epoch).toList();
-        // Without epoch bumps, nothing tells the marker of this transaction from an earlier one.
-        boolean mayShareEpoch =
-                !bumpsEpochs
-                        && current.size() > 1
-                        && current.stream().anyMatch(each -> each.coordinatorEpoch() >= 0);
-        return mayShareEpoch
-                || states.stream().anyMatch(each -> each.epoch() > epoch)
-                || current.stream()
+    /// @param previous the marker before it, if that has the same producer epoch
+    /// @param isPreviousDeleted whether there may have been such a marker before the log start
+    /// @param isInherited whether it began under an earlier leader
+    record Subject(
+            TopicPartition partition,
+            ActiveProducer producer,
+            @Nullable ProducerTrace previous,
+            boolean isPreviousDeleted,
+            boolean isInherited) {
+        /// Returns the time of the previous marker, or 0.
+        long sinceMs() {
+            return previous == null ? 0 : previous.timestampMs();
+        }
+    }
+
+    private final Subject subject;
+    private final CoordinatorHistory history;
+    private final short epoch;
+    private final boolean trustsClock;
+    private final List<Attempt> attempts;
+    // The first attempt that may be this transaction.
+    private final @Nullable Attempt own;
+    private final boolean isIdentified;
+
+    HangingRules(Subject subject, CoordinatorHistory history, boolean hasOneClock) {
+        this.subject = subject;
+        this.history = history;
+        this.epoch = subject.producer.epoch();
+        this.trustsClock = hasOneClock && history.isInTimeOrder();
+        this.attempts = history.attemptsIn(epoch);
+        this.own = attempts.stream().filter(this::mayBeOwn).findFirst().orElse(null);
+        this.isIdentified = own != null && (own.bumpsEpochs() || followsPreviousMarker(own));
+    }
+
+    private boolean mayBeOwn(Attempt attempt) {
+        Change addition = attempt.additionOf(subject.partition).orElse(null);
+        if (addition == null || attempt.bumpsEpochs()) {
+            return addition != null;
+        }
+        boolean isEarlier =
+                attempt.additions().getFirst().timeMs() < subject.sinceMs()
+                        && attempt.decision() instanceof Change decision
+                        && decision.timeMs() <= subject.sinceMs();
+        // A single broker becomes the leader of all its partitions at once.
+        boolean isLater =
+                trustsClock
+                        && subject.isInherited
+                        && addition.coordinatorEpoch() >= history.coordinatorEpoch();
+        return !isEarlier && !isLater;
+    }
+
+    private boolean followsPreviousMarker(Attempt attempt) {
+        long sinceMs = subject.sinceMs();
+        long decidedMs =
+                attempt.decision() instanceof Change decision ? decision.timeMs() : Long.MAX_VALUE;
+        return reachesBack()
+                && !subject.isPreviousDeleted
+                && decidedMs > sinceMs
+                && (attempt.additions().getFirst().timeMs() >= sinceMs
+                        || (attempt.isUninterrupted() && decidedMs > sinceMs + SKEW_MS));
+    }
+
+    private boolean reachesBack() {
+        return CoordinatorHistory.reachBack(history.changes(), epoch, subject.sinceMs() + SKEW_MS);
+    }
+
+    /// Returns the verdict, or null if the markers of other partitions are needed.
+    @Nullable Verdict byCoordinator() {
+        if (isInProgress() && !isOverrulable()) {
+            return new Verdict.Known(history.epoch());
+        }
+        if (own == null || !isIdentified) {
+            return null;
+        }
+        if (own.decision() instanceof Change decision) {
+            return own.isUninterrupted() || (own.bumpsEpochs() && decision.commits())
+                    ? decided(own, decision)
+                    : null;
+        }
+        // With epoch bumps, the check of its abort marker is early enough.
+        return own.bumpsEpochs() ? new Verdict.Known(epoch) : null;
+    }
+
+    /// Whether the coordinator has a transaction of this epoch in progress with this partition.
+    private boolean isInProgress() {
+        if (attempts.isEmpty()) {
+            // Compaction may have left only its decision.
+            return history.changes().size() == 1
+                    && history.epoch() >= epoch
+                    && history.epoch() <= epoch + 1
+                    && history.changes().getFirst().listed().contains(subject.partition);
+        }
+        return history.isInProgress(attempts.getLast())
+                && attempts.getLast().additionOf(subject.partition).isPresent();
+    }
+
+    private boolean isOverrulable() {
+        if (own != null && own.bumpsEpochs()) {
+            return true;
+        }
+        boolean isFirstInEpoch = isIdentified && subject.previous == null && attempts.size() == 1;
+        return isFirstInEpoch
+                || (trustsClock
+                        && reachesBack()
+                        && (own == null || isIdentified || isOutdated(own)));
+    }
+
+    /// Whether the partition has the marker of an attempt whose decision the coordinator has lost.
+    private boolean isOutdated(Attempt attempt) {
+        return trustsClock
+                && !isIdentified
+                && attempt.additions().getFirst().timeMs() < subject.sinceMs();
+    }
+
+    private Verdict decided(Attempt attempt, Change decision) {
+        return history.isInProgress(attempt)
+                ? new Verdict.Known(decision.epoch())
+                : new Verdict.Ended(
+                        decision.commits(),
+                        decision.epoch(),
+                        "the log of its coordinator has this decision");
+    }
+
+    /// Returns the verdict if one of the markers certainly is that of the transaction.
+    ///
+    /// @param endings those of other partitions, each partition's in log order
+    /// @param listed the partitions of the coordinator's transaction in progress
+    @Nullable Verdict byMarkers(List<Ending> endings, Set<TopicPartition> listed) {
+        int from =
+                Math.max(
+                        subject.producer.coordinatorEpoch(),
+                        own == null ? -1 : own.additions().getFirst().coordinatorEpoch());
+        int until = history.coordinatorEpochAfter(epoch);
+        if (own != null && own.decision() instanceof Change decision) {
+            until = decision.coordinatorEpoch();
+        } else if (own == null && !history.changes().isEmpty() && !reachesBack()) {
+            until = from + 1;
+        }
+        for (Ending each : endings) {
+            boolean isOwn =
+                    each.epoch() == epoch
+                            ? listed.contains(each.partition()) && endsOwnAttempt(each)
+                            : each.epoch() == epoch + 1 && each.committed();
+            if (isOwn && each.coordinatorEpoch() >= from && each.coordinatorEpoch() < until) {
+                return new Verdict.Ended(
+                        each.committed(),
+                        each.epoch(),
+                        each.partition() + " has this marker of it");
+            }
+        }
+        return null;
+    }
+
+    private boolean endsOwnAttempt(Ending ending) {
+        return own != null
+                && isIdentified
+                && !own.bumpsEpochs()
+                && history.isInProgress(own)
+                && ending.coordinatorEpoch() == own.additions().getFirst().coordinatorEpoch()
+                && (!trustsClock || ending.timestampMs() > own.idleSinceMs());
+    }
+
+    /// Returns the verdict after a complete search has found no marker that is certainly its own.
+    ///
+    /// @param mayLackMarkers whether a marker may have been deleted, or its producer expired
+    Verdict withoutMarker(List<Ending> endings, boolean mayLackMarkers, long nowMs) {
+        boolean isRunning = own != null && history.isInProgress(own) && !isOutdated(own);
+        if (isRunning && history.epoch() == epoch) {
+            return new Verdict.Known(epoch);
+        }
+        long openUntilMs = openUntilMs(nowMs);
+        for (Ending each : endings) {
+            if (each.epoch() == epoch
+                    && each.committed()
+                    && each.timestampMs() > openUntilMs
+                    && !isRewritten(each)) {
+                return new Verdict.Unknown(
+                        "it may have ended in another partition: "
+                                + each.partition()
+                                + " has a commit in the same producer epoch");
+            }
+        }
+        if (own != null
+                && own.decision() instanceof Change decision
+                && (isIdentified || isRunning)) {
+            return decided(own, decision);
+        }
+        if (isCommittedWithoutPartition()) {
+            return new Verdict.Ended(
+                    true, epoch + 1, "its coordinator has committed it in other partitions");
+        }
+        if (!reachesBack()
+                || attempts.stream()
                         .anyMatch(each ->
-                                each.transactionFirstOffset() < 0 && each.lastSequence() >= 0);
+                                mayBeOwn(each)
+                                        && each.decision() instanceof Change decision
+                                        && decision.commits())) {
+            return new Verdict.Unknown("its coordinator may have ended it");
+        }
+        return mayLackMarkers
+                ? new Verdict.Unknown(
+                        "its coordinator has forgotten it, and it may have ended in another partition")
+                : new Verdict.Forgotten();
+    }
+
+    /// Whether a marker was written after the loss, for an earlier decision.
+    private boolean isRewritten(Ending ending) {
+        return ending.coordinatorEpoch() >= history.coordinatorEpochAfter(epoch)
+                && attempts.stream()
+                        .noneMatch(each ->
+                                each.decision() instanceof Change decision
+                                        && decision.commits()
+                                        && decision.coordinatorEpoch()
+                                                == ending.coordinatorEpoch());
+    }
+
+    /// Whether the producer has outlived the loss of this partition's addition, and has committed.
+    /// It then had its epoch before the deciding coordinator was elected.
+    private boolean isCommittedWithoutPartition() {
+        if (attempts.isEmpty() || !(attempts.getLast().decision() instanceof Change decision)) {
+            return false;
+        }
+        int assignedIn =
+                history.changes().stream()
+                        .filter(each -> each.epoch() == epoch)
+                        .findFirst()
+                        .orElseThrow()
+                        .coordinatorEpoch();
+        boolean isReassigned =
+                subject.previous != null && subject.producer.coordinatorEpoch() < assignedIn;
+        return decision.commits()
+                && decision.bumpsEpochs()
+                && assignedIn < decision.coordinatorEpoch()
+                && !isReassigned;
+    }
+
+    /// Whether the producer's last transaction up to this one has used epoch bumps.
+    boolean bumpsEpochs() {
+        return history.changes().reversed().stream()
+                .filter(each -> each.epoch() <= epoch && each.state() == TransactionState.ONGOING)
+                .findFirst()
+                .map(Change::bumpsEpochs)
+                .orElse(false);
+    }
+
+    /// Returns a broker's wall-clock time up to which the transaction had no marker, or 0.
+    long unmarkedUntilMs() {
+        if (own != null) {
+            return Math.max(subject.sinceMs(), own.idleSinceMs());
+        }
+        int lostBefore = history.coordinatorEpochAfter(epoch);
+        return history.changes().stream()
+                .filter(each -> each.coordinatorEpoch() < lostBefore && each.epoch() <= epoch)
+                .mapToLong(Change::timeMs)
+                .reduce(subject.sinceMs(), Math::max);
+    }
+
+    /// Like [#unmarkedUntilMs], but also trusts the last record's timestamp if it has passed.
+    long openUntilMs(long nowMs) {
+        long writtenMs = subject.producer.lastTimestampMs();
+        return Math.max(unmarkedUntilMs(), writtenMs <= nowMs ? writtenMs - 1 : 0);
     }
 }

@@ -10,7 +10,8 @@ import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.SecuritySettings;
 import dev.odradek.broker.config.table.TransactionSettings;
-import dev.odradek.broker.coordinator.MarkerSender;
+import dev.odradek.broker.coordinator.MarkerAppender;
+import dev.odradek.broker.coordinator.TransactionEnd;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeReport;
@@ -30,6 +31,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// transactions, and reports those that it leaves.
 ///
 /// Long transactions are normal, so one is checked at once only if it began under an earlier
-/// leader, as all do that have survived a power failure.
+/// leader, as all do that have survived a power failure, or if [TransactionHolds] requests it.
 @OwnedBy("its queue")
 public final class HangingTransactionMonitor {
     private static final Logger log = LoggerFactory.getLogger(HangingTransactionMonitor.class);
@@ -72,17 +76,27 @@ public final class HangingTransactionMonitor {
     private final NodeContext node;
     private final Partitions partitions;
     private final ClusterInquiry inquiry;
-    private final MarkerSender markers;
+    private final MarkerAppender markers;
+    private final TransactionHolds holds;
     private final RateLimitedLog reports = RateLimitedLog.forFailures(log);
     private final long intervalMs;
     private final long timeoutMsMax;
     private Map<TopicPartition, Stall> stalls = Map.of();
 
+    /// Checks run one after another, so that two never end the same transaction.
+    private CompletableFuture<Void> lastCheck = CompletableFuture.allOf();
+
     /// The last stable offsets of the partitions that need an operator.
     private volatile Map<TopicPartition, Long> hanging = Map.of();
 
+    /// @param statePartitions maps a transactional ID to its partition of `__transaction_state`
     public HangingTransactionMonitor(
-            NodeContext node, Partitions partitions, TaskQueue queue, MarkerSender markers) {
+            NodeContext node,
+            Partitions partitions,
+            TaskQueue queue,
+            MarkerAppender markers,
+            TransactionHolds holds,
+            ToIntFunction<String> statePartitions) {
         BrokerConfig config = node.config();
         this.node = node;
         this.partitions = partitions;
@@ -92,8 +106,10 @@ public final class HangingTransactionMonitor {
                                 node,
                                 ChannelNames.REPAIR,
                                 config.get(NodeSettings.REQUEST_TIMEOUT_MS)),
-                        queue);
+                        queue,
+                        statePartitions);
         this.markers = markers;
+        this.holds = holds;
         this.intervalMs =
                 Math.max(
                         INTERVAL_MS_MIN,
@@ -103,8 +119,17 @@ public final class HangingTransactionMonitor {
         this.timeoutMsMax = config.get(TransactionSettings.TRANSACTION_MAX_TIMEOUT_MS);
     }
 
-    public void scheduleCheck() {
-        inquiry.queue().schedule(intervalMs, this::check);
+    public void start() {
+        Runnable wake = () -> inquiry.queue().tryExecute(() -> enqueue(this::checkRequested));
+        holds.onRequest(wake);
+        if (!holds.requested().isEmpty()) {
+            wake.run();
+        }
+        scheduleCheck();
+    }
+
+    private void scheduleCheck() {
+        inquiry.queue().schedule(intervalMs, () -> enqueue(this::checkStalls));
     }
 
     /// Returns the number of partitions with a transaction that needs an operator. Thread-safe.
@@ -122,28 +147,67 @@ public final class HangingTransactionMonitor {
         });
     }
 
-    private void check() {
+    private void enqueue(Supplier<CompletableFuture<Void>> check) {
+        lastCheck =
+                lastCheck
+                        .thenCompose(_ -> check.get())
+                        .exceptionally(bug -> {
+                            bugs.report("checking open transactions", bug);
+                            return null;
+                        });
+    }
+
+    private CompletableFuture<Void> checkStalls() {
         long nowMs = node.clock().monotonicMs();
+        holds.removeEnded();
         updateStalls(nowMs);
         List<OpenTransaction> due = takeDue(nowMs);
-        if (due.isEmpty()) {
-            onChecked(due, new Resolution.Result(Map.of(), true));
-            return;
+        return resolve(due).thenAccept(result -> onChecked(due, result));
+    }
+
+    private CompletableFuture<Void> checkRequested() {
+        List<OpenTransaction> requested = holds.requested();
+        return resolve(requested)
+                .thenAccept(result -> {
+                    for (OpenTransaction each : requested) {
+                        holds.onChecked(
+                                each,
+                                result.unresolved().containsKey(each)
+                                        && !result.failed().contains(each));
+                    }
+                });
+    }
+
+    /// A producer may commit until it is fenced, so only a second resolution aborts its
+    /// transaction.
+    private CompletableFuture<Resolution.Result> resolve(List<OpenTransaction> transactions) {
+        return resolveOnce(transactions)
+                .thenCompose(result -> resolveOnce(result.fenced()).thenApply(_ -> result));
+    }
+
+    private CompletableFuture<Resolution.Result> resolveOnce(List<OpenTransaction> transactions) {
+        if (transactions.isEmpty()) {
+            return CompletableFuture.completedFuture(new Resolution.Result());
         }
         BrokerConfig config = node.live().current();
         var limits =
                 new Resolution.Limits(
                         timeoutMsMax,
                         !config.get(SecuritySettings.AUTHORIZER_CLASS_NAME).isEmpty(),
-                        node.clock().wallMs() - config.get(LogSettings.PRODUCER_ID_EXPIRATION_MS));
-        var _ =
-                new Resolution(inquiry, markers, limits, due)
-                        .run()
-                        .exceptionally(bug -> {
-                            bugs.report("checking open transactions", bug);
-                            return new Resolution.Result(Map.of(), false);
-                        })
-                        .thenAccept(result -> onChecked(due, result));
+                        config.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
+                        node.clock().wallMs());
+        return new Resolution(inquiry, holds, this::writeMarker, limits, transactions)
+                .run()
+                .exceptionally(bug -> {
+                    bugs.report("checking open transactions", bug);
+                    return new Resolution.Result(Map.of(), Set.copyOf(transactions), List.of());
+                });
+    }
+
+    private void writeMarker(OpenTransaction open, TransactionEnd end) {
+        TaskQueue loop = node.peers().loopFor(end.producerId());
+        loop.tryExecute(() ->
+                markers.appendResolved(loop, end, open.partition(), error -> holds.onMarked(open)));
     }
 
     private void updateStalls(long nowMs) {
@@ -193,7 +257,12 @@ public final class HangingTransactionMonitor {
                 for (ActiveProducer producer : partition.log().activeProducers()) {
                     long firstOffset = producer.transactionFirstOffset();
                     if (firstOffset >= 0 && firstOffset < stall.highWatermark) {
-                        due.add(new OpenTransaction(partition, producer, openMs));
+                        due.add(
+                                new OpenTransaction(
+                                        partition,
+                                        producer,
+                                        openMs,
+                                        holds.isAwaited(partition, producer.producerId())));
                     }
                 }
             }
@@ -209,13 +278,15 @@ public final class HangingTransactionMonitor {
         for (Stall stall : stallsOf(checked)) {
             if (stuck.contains(stall)) {
                 stall.unresolvedChecks++;
-            } else if (result.isComplete()) {
+            } else if (result.failed().isEmpty()) {
                 stall.unresolvedChecks = 0;
             }
         }
         unresolved.forEach((open, reason) -> {
             if (stallOf(open).needsOperator()) {
-                reports.error(open.toString(), () -> describe(open, reason));
+                reports.error(
+                        open.toString(),
+                        () -> describe(open, reason, result.failed().contains(open)));
             }
         });
         hanging =
@@ -234,12 +305,17 @@ public final class HangingTransactionMonitor {
         return Objects.requireNonNull(stalls.get(open.partition().topicPartition()));
     }
 
-    private String describe(OpenTransaction open, String reason) {
+    private String describe(OpenTransaction open, String reason, boolean hasFailed) {
+        String advice =
+                hasFailed
+                        ? "Correct this failure, and the broker checks the transaction again"
+                        : "Compare its records with those in the producer's other partitions";
         TopicPartition id = open.partition().topicPartition();
-        return "The %s is hanging, and its outcome is unknown: %s. Consumers with read_committed wait there. Abort it with: kafka-transactions.sh --bootstrap-server %s abort --topic %s --partition %d --start-offset %d"
+        return "The %s is hanging, and its outcome is unknown: %s. Consumers with read_committed wait there, and so does the producer's next transaction. %s. An abort splits the transaction if it was committed elsewhere. If it was not, or the application can write these records again, run: kafka-transactions.sh --bootstrap-server %s abort --topic %s --partition %d --start-offset %d"
                 .formatted(
                         open,
                         reason,
+                        advice,
                         node.addressForTools(),
                         id.topic(),
                         id.partition(),

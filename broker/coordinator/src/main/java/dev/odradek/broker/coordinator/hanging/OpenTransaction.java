@@ -6,7 +6,15 @@ import dev.odradek.log.ActiveProducer;
 /// A transaction that has held back the last stable offset of a partition that this broker leads.
 ///
 /// @param openMs a lower bound of its age
-record OpenTransaction(Partition partition, ActiveProducer producer, long openMs) {
+/// @param isAwaited whether a write or a marker waits for its resolution
+record OpenTransaction(
+        Partition partition, ActiveProducer producer, long openMs, boolean isAwaited) {
+    /// Whether it is still open, and has no further records.
+    boolean isUnchanged() {
+        return partition.isLeader()
+                && producer.equals(partition.log().activeProducer(producer.producerId()));
+    }
+
     boolean isStillOpen() {
         return partition.isLeader()
                 && partition.log().activeProducer(producer.producerId())

@@ -2,54 +2,83 @@ package dev.odradek.broker.coordinator.hanging;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.client.RequestFailedException;
-import dev.odradek.broker.coordinator.MarkerSender;
-import dev.odradek.groups.transaction.TransactionMarkers;
+import dev.odradek.broker.coordinator.TransactionEnd;
+import dev.odradek.broker.coordinator.hanging.HangingRules.Verdict;
 import dev.odradek.log.ActiveProducer;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
-import java.util.Collection;
+import dev.odradek.wire.record.EndTxnMarker;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies the [HangingRules] once to some open transactions: queries their coordinators, fences
-/// the producers of the forgotten ones, searches all partitions for their markers, and aborts those
-/// that have none.
+/// Applies the [HangingRules] once to some open transactions: queries their coordinators, reads the
+/// coordinators' logs, searches all partitions for markers if necessary, and writes the missing
+/// markers. In this order, a search sees each marker of a producer that the log shows as fenced.
 @OwnedBy("the queue of its inquiry")
 final class Resolution {
     private static final Logger log = LoggerFactory.getLogger(HangingTransactionMonitor.class);
 
     /// @param timeoutMsMax `transaction.max.timeout.ms`
     /// @param mayBeHidden whether an authorizer may hide transactional IDs from this broker
-    /// @param expiredMs partitions forget a producer that last wrote before this wall-clock time
-    record Limits(long timeoutMsMax, boolean mayBeHidden, long expiredMs) {}
+    /// @param expirationMs `producer.id.expiration.ms`
+    /// @param nowMs wall-clock time
+    record Limits(long timeoutMsMax, boolean mayBeHidden, long expirationMs, long nowMs) {}
 
-    /// @param unresolved the transactions that need an operator, each with the reason
-    /// @param isComplete false if nothing is known about the others
-    record Result(Map<OpenTransaction, String> unresolved, boolean isComplete) {}
+    /// @param unresolved the hanging transactions that stay open, each with the reason
+    /// @param failed the transactions whose check has failed
+    /// @param fenced the transactions that the next resolution can abort
+    record Result(
+            Map<OpenTransaction, String> unresolved,
+            Set<OpenTransaction> failed,
+            List<OpenTransaction> fenced) {
+        Result() {
+            this(new LinkedHashMap<>(), new LinkedHashSet<>(), new ArrayList<>());
+        }
+    }
+
+    /// A transaction that its coordinator's log does not decide.
+    ///
+    /// @param isFenced whether that log shows a later producer epoch
+    private record Undecided(OpenTransaction open, HangingRules rules, boolean isFenced) {}
 
     private final ClusterInquiry inquiry;
-    private final MarkerSender markers;
+    private final TransactionHolds holds;
+    private final BiConsumer<OpenTransaction, TransactionEnd> markers;
     private final Limits limits;
     private final List<OpenTransaction> transactions;
-    private final Map<OpenTransaction, CoordinatorView> forgotten = new LinkedHashMap<>();
-    private final Map<OpenTransaction, String> unresolved = new LinkedHashMap<>();
+    private final Map<Long, ProducerEvidence> evidence = new HashMap<>();
+    private final List<Undecided> undecided = new ArrayList<>();
+    private final Set<Long> fencedProducers = new HashSet<>();
+    private final Result result = new Result();
+    private ClusterInquiry.Coordinators coordinators =
+            new ClusterInquiry.Coordinators(Map.of(), List.of());
 
+    /// @param markers writes a marker; one that fails leaves its transaction to the next check
     Resolution(
             ClusterInquiry inquiry,
-            MarkerSender markers,
+            TransactionHolds holds,
+            BiConsumer<OpenTransaction, TransactionEnd> markers,
             Limits limits,
             List<OpenTransaction> transactions) {
         this.inquiry = inquiry;
+        this.holds = holds;
         this.markers = markers;
         this.limits = limits;
         this.transactions = transactions;
@@ -57,135 +86,198 @@ final class Resolution {
 
     /// @return fails only for a bug
     CompletableFuture<Result> run() {
-        return inquiry.coordinatorsOf(producersOf(transactions))
-                .thenAccept(views ->
-                        transactions.stream()
-                                .filter(OpenTransaction::isStillOpen)
-                                .forEach(each ->
-                                        judge(each, views.get(each.producer().producerId()))))
-                // The first search spares producers a needless fence. Only the second is final.
-                .thenCompose(_ -> searchMarkers())
-                .thenCompose(_ -> dropChanged())
+        return inquiry.coordinatorsOf(producersOf(transactions.stream()))
+                .thenAccept(found -> coordinators = found)
                 .thenCompose(_ ->
                         ClusterInquiry.inTurn(
-                                oneOfEachProducer().iterator(),
-                                each ->
-                                        inquiry.fence(
-                                                each.getValue(), each.getKey().producer().epoch())))
-                .thenCompose(_ -> searchMarkers())
-                .thenAccept(states ->
-                        oneOfEachProducer()
-                                .forEach(each -> abort(each.getKey().producer(), states)))
-                .thenApply(_ -> new Result(unresolved, true))
-                .exceptionally(this::onFailure);
+                                transactions.iterator(),
+                                each -> step(each, () -> readHistory(each))))
+                .thenCompose(
+                        _ -> inquiry.statesOf(producersOf(undecided.stream().map(Undecided::open))))
+                .thenCompose(states ->
+                        ClusterInquiry.inTurn(
+                                undecided.iterator(),
+                                each -> step(each.open, () -> searchMarkers(each, states))))
+                .thenApply(_ -> result);
     }
 
-    private void judge(OpenTransaction open, @Nullable CoordinatorView view) {
+    /// Runs a step whose failure does not affect the other transactions.
+    private CompletableFuture<Void> step(
+            OpenTransaction open, Supplier<CompletableFuture<Void>> step) {
+        return CompletableFuture.allOf()
+                .thenCompose(_ -> open.isStillOpen() ? step.get() : CompletableFuture.allOf())
+                .exceptionally(ClusterInquiry.onFailure(failure -> onFailure(open, failure)));
+    }
+
+    private CompletableFuture<Void> readHistory(OpenTransaction open) {
+        CoordinatorView view = viewOf(open);
         if (view == null) {
-            if (!limits.mayBeHidden() || isLate(open)) {
-                unresolved.put(open, "no coordinator lists its producer");
+            if (!coordinators.failures().isEmpty()) {
+                throw new CompletionException(coordinators.failures().getFirst());
             }
+            holds.onUncheckable(open);
+        }
+        boolean isRunning =
+                view == null ? limits.mayBeHidden() && !isLate(open) : view.mayEnd(open);
+        if (isRunning && !holds.isAwaited(open.partition(), open.producer().producerId())) {
+            return CompletableFuture.allOf();
+        }
+        Set<TopicPartition> checked =
+                transactions.stream()
+                        .filter(each ->
+                                each.producer().producerId() == open.producer().producerId())
+                        .map(each -> each.partition().topicPartition())
+                        .collect(Collectors.toSet());
+        ProducerEvidence logs = evidenceOf(open);
+        return logs.subjectOf(open)
+                .thenCompose(subject ->
+                        logs.historyOf(subject, view, checked)
+                                .thenAccept(history -> {
+                                    var rules =
+                                            new HangingRules(subject, history, holds.hasOneClock());
+                                    if (rules.byCoordinator() instanceof Verdict verdict) {
+                                        apply(open, verdict);
+                                    } else {
+                                        undecided.add(
+                                                new Undecided(
+                                                        open,
+                                                        rules,
+                                                        history.epoch() > open.producer().epoch()));
+                                    }
+                                }));
+    }
+
+    private CompletableFuture<Void> searchMarkers(
+            Undecided each, ClusterInquiry.ProducerStates states) {
+        OpenTransaction open = each.open;
+        return evidenceOf(open)
+                .markersOf(
+                        open, each.rules, states.of(open.producer().producerId()), limits.nowMs())
+                .thenCompose(found -> {
+                    found.failures.putAll(states.failures());
+                    Verdict verdict = judge(each, found);
+                    if (verdict instanceof Verdict.Forgotten && !each.isFenced) {
+                        return fence(open, Objects.requireNonNull(viewOf(open)));
+                    }
+                    apply(open, verdict);
+                    return CompletableFuture.allOf();
+                });
+    }
+
+    private Verdict judge(Undecided each, ProducerEvidence.Markers found) {
+        CoordinatorView view = viewOf(each.open);
+        Set<TopicPartition> listed = view == null ? Set.of() : view.partitions();
+        if (each.rules.byMarkers(found.endings, listed) instanceof Verdict verdict) {
+            return verdict;
+        }
+        if (view == null) {
+            return new Verdict.Unknown("no coordinator lists its producer");
+        }
+        boolean mayHaveExpired =
+                each.rules.openUntilMs(limits.nowMs()) <= limits.nowMs() - limits.expirationMs();
+        Verdict verdict =
+                each.rules.withoutMarker(
+                        found.endings, found.mayBeDeleted || mayHaveExpired, limits.nowMs());
+        if (verdict instanceof Verdict.Known) {
+            // An unrelated partition that is offline must not delay the coordinator.
+            found.failures.keySet().retainAll(listed);
+        }
+        if (!found.failures.isEmpty()) {
+            throw new CompletionException(found.failures.values().iterator().next());
+        }
+        return verdict;
+    }
+
+    private void apply(OpenTransaction open, Verdict verdict) {
+        switch (verdict) {
+            case Verdict.Known(int epoch) -> holds.onKnown(open, epoch);
+            case Verdict.Ended(boolean committed, int epoch, String reason) ->
+                    end(open, committed, epoch, reason);
+            case Verdict.Forgotten() -> abortForgotten(open);
+            case Verdict.Unknown(String reason) -> {
+                holds.onHanging(open);
+                result.unresolved.put(open, reason);
+            }
+        }
+    }
+
+    private void abortForgotten(OpenTransaction open) {
+        end(
+                open,
+                false,
+                open.producer().epoch(),
+                "its coordinator has forgotten it, its producer is fenced, and no partition has its commit");
+    }
+
+    /// Fences the producer of a forgotten transaction, unless it may still commit it.
+    private CompletableFuture<Void> fence(OpenTransaction open, CoordinatorView view) {
+        holds.onHanging(open);
+        if (!open.isAwaited() && (view.isInProgress() || open.openMs() < view.timeoutMs())) {
+            if (isLate(open)) {
+                result.unresolved.put(open, "its coordinator does not know it");
+            }
+            return CompletableFuture.allOf();
+        }
+        result.fenced.add(open);
+        if (!fencedProducers.add(view.producerId())) {
+            return CompletableFuture.allOf();
+        }
+        // A search takes a while, and a fence would abort a transaction that has begun meanwhile.
+        return inquiry.coordinatorsOf(Set.of(view.producerId()))
+                .thenCompose(now ->
+                        open.isUnchanged() && view.equals(now.views().get(view.producerId()))
+                                ? inquiry.fence(view, open.producer().epoch())
+                                : CompletableFuture.allOf());
+    }
+
+    private void end(OpenTransaction open, boolean committed, int epoch, String reason) {
+        if (!holds.startMarking(open)) {
             return;
         }
-        switch (HangingRules.decide(
-                open.partition().topicPartition(), open.producer().epoch(), open.openMs(), view)) {
-            case KNOWN -> {}
-            case PENDING -> {
-                if (isLate(open)) {
-                    unresolved.put(open, "its coordinator does not know it");
-                }
-            }
-            case UNKNOWN_OUTCOME -> unresolved.put(open, "its coordinator may have ended it");
-            case FORGOTTEN -> forgotten.put(open, view);
+        log.warn("{} the {}: {}", committed ? "Committing" : "Aborting", open, reason);
+        ActiveProducer producer = open.producer();
+        int coordinatorEpoch = Math.max(0, producer.coordinatorEpoch());
+        if (epoch == producer.epoch()) {
+            // Otherwise, its timestamp would make it the marker of a later transaction in this
+            // epoch.
+            coordinatorEpoch = Math.max(coordinatorEpoch, evidenceOf(open).coordinatorEpoch());
         }
+        markers.accept(
+                open,
+                new TransactionEnd(
+                        producer.producerId(),
+                        (short) epoch,
+                        new EndTxnMarker(committed, coordinatorEpoch),
+                        epoch > producer.epoch() ? CoordinatorHistory.EPOCH_BUMPS_SINCE : 0));
     }
 
-    /// A search takes a while, and a fence would abort a transaction that has begun meanwhile.
-    private CompletableFuture<Void> dropChanged() {
-        return forgotten.isEmpty()
-                ? CompletableFuture.allOf()
-                : inquiry.coordinatorsOf(producersOf(forgotten.keySet()))
-                        .thenAccept(views ->
-                                forgotten
-                                        .values()
-                                        .removeIf(view ->
-                                                !view.equals(views.get(view.producerId()))));
+    private void onFailure(OpenTransaction open, RequestFailedException failure) {
+        result.failed.add(open);
+        if (!failure.error().retriable() && failure.error() != ErrorCode.BROKER_NOT_AVAILABLE) {
+            holds.onUncheckable(open);
+        }
+        // A coordinator that cannot be reached may still end it.
+        if (viewOf(open) instanceof CoordinatorView view
+                && (!view.mayEnd(open) || holds.isHanging(open))) {
+            result.unresolved.put(open, "a check failed because " + failure.reason());
+        }
     }
 
     private boolean isLate(OpenTransaction open) {
         return open.openMs() > limits.timeoutMsMax();
     }
 
-    /// Keeps in `forgotten` only the transactions that cannot have a marker anywhere.
-    private CompletableFuture<Map<Long, Map<TopicPartition, ActiveProducer>>> searchMarkers() {
-        if (forgotten.isEmpty()) {
-            return CompletableFuture.completedFuture(Map.of());
-        }
-        return inquiry.statesOf(producersOf(forgotten.keySet()))
-                .thenApply(states -> {
-                    forgotten.forEach((open, view) -> {
-                        var own = Objects.requireNonNull(states.get(view.producerId())).values();
-                        if (open.producer().lastTimestampMs() <= limits.expiredMs()
-                                || HangingRules.mayHaveEnded(
-                                        open.producer().epoch(), view.bumpsEpochs(), own)) {
-                            unresolved.put(
-                                    open,
-                                    "its coordinator has forgotten it, and it may have ended in another partition");
-                        }
-                    });
-                    forgotten.keySet().removeAll(unresolved.keySet());
-                    return states;
-                });
+    private @Nullable CoordinatorView viewOf(OpenTransaction open) {
+        return coordinators.views().get(open.producer().producerId());
     }
 
-    private Collection<Map.Entry<OpenTransaction, CoordinatorView>> oneOfEachProducer() {
-        var byProducer = new TreeMap<Long, Map.Entry<OpenTransaction, CoordinatorView>>();
-        forgotten.forEach((open, view) -> byProducer.put(view.producerId(), Map.entry(open, view)));
-        return byProducer.values();
+    private ProducerEvidence evidenceOf(OpenTransaction open) {
+        return evidence.computeIfAbsent(
+                open.producer().producerId(), id -> new ProducerEvidence(inquiry, id));
     }
 
-    /// Aborts a transaction in all its partitions, because their leaders cannot tell the fence from
-    /// a commit. A marker that fails leaves its transaction to the next check.
-    private void abort(
-            ActiveProducer producer, Map<Long, Map<TopicPartition, ActiveProducer>> states) {
-        Objects.requireNonNull(states.get(producer.producerId()))
-                .forEach((id, state) -> {
-                    if (state.epoch() == producer.epoch() && state.transactionFirstOffset() >= 0) {
-                        log.warn(
-                                "Aborting the transaction of producer {} at offset {} of {}: it has timed out, its coordinator has forgotten it, and no partition has a marker of it",
-                                state.producerId(),
-                                state.transactionFirstOffset(),
-                                id);
-                        markers.write(
-                                new TransactionMarkers(
-                                        state.producerId(),
-                                        state.epoch(),
-                                        Math.max(0, state.coordinatorEpoch()),
-                                        false,
-                                        (short) 0,
-                                        List.of(id)),
-                                _ -> {});
-                    }
-                });
-    }
-
-    private Result onFailure(Throwable failure) {
-        if (!(failure.getCause() instanceof RequestFailedException request)) {
-            throw new CompletionException(failure);
-        }
-        // A coordinator that cannot be reached may still end the others.
-        forgotten
-                .keySet()
-                .forEach(each ->
-                        unresolved.putIfAbsent(
-                                each,
-                                "its coordinator has forgotten it, and a further check failed because "
-                                        + request.reason()));
-        return new Result(unresolved, false);
-    }
-
-    private static Set<Long> producersOf(Collection<OpenTransaction> transactions) {
-        return transactions.stream()
+    private static Set<Long> producersOf(Stream<OpenTransaction> transactions) {
+        return transactions
                 .map(each -> each.producer().producerId())
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -46,7 +46,9 @@ public final class ProduceHandlers implements NodePart {
                                         request,
                                         onResponse));
         var leaders = new CurrentLeaders(node.metadata().cluster(), replication.lookup());
-        this.verifier = new TransactionVerifier(sender, node.clock(), node.live()::current);
+        this.verifier =
+                new TransactionVerifier(
+                        sender, coordinators.transactionGate(), node.clock(), node.live()::current);
         this.produce =
                 new ProduceHandler(
                         replication.lookup(), io.appender(), leaders, verifier, validator);

@@ -8,6 +8,8 @@ import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.broker.coordinator.AddPartitionsToTxnSender;
 import dev.odradek.broker.coordinator.ClientTransaction;
+import dev.odradek.broker.coordinator.TransactionGate;
+import dev.odradek.broker.coordinator.TransactionSupport;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.producer.ProducerStateError;
 import dev.odradek.log.producer.VerificationStart;
@@ -15,7 +17,9 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -36,14 +40,30 @@ public final class TransactionVerifier {
     /// The first retry is quick because most transactions complete within a few milliseconds.
     private static final long INITIAL_BACKOFF_MS = 1;
 
+    /// A write waits this long at the [TransactionGate] before its client has to retry.
+    private static final long GATE_WAIT_MS = 1_000;
+
+    private static final long GATE_POLL_MS = 20;
+
+    private static final VerificationStart UNRESOLVED =
+            new VerificationStart.Rejected(
+                    new ProducerStateError(
+                            ErrorCode.NOT_ENOUGH_REPLICAS,
+                            "an earlier transaction of the producer is still open in this partition; see the leader's log if this persists"));
+
     private final AddPartitionsToTxnSender coordinators;
+    private final TransactionGate gate;
     private final Clock clock;
     private final Supplier<BrokerConfig> config;
 
     /// @param config supplies the current broker config
     public TransactionVerifier(
-            AddPartitionsToTxnSender coordinators, Clock clock, Supplier<BrokerConfig> config) {
+            AddPartitionsToTxnSender coordinators,
+            TransactionGate gate,
+            Clock clock,
+            Supplier<BrokerConfig> config) {
         this.coordinators = coordinators;
+        this.gate = gate;
         this.clock = clock;
         this.config = config;
     }
@@ -61,13 +81,6 @@ public final class TransactionVerifier {
             TaskQueue loop,
             Consumer<Map<Partition, VerificationStart>> onVerified) {
         BrokerConfig now = config.get();
-        if (!transaction.brokerAddsPartitions()
-                && !now.get(TransactionSettings.TRANSACTION_PARTITION_VERIFICATION_ENABLE)) {
-            var unverified = new LinkedHashMap<Partition, VerificationStart>();
-            firstSequences.keySet().forEach(partition -> unverified.put(partition, NOT_NEEDED));
-            onVerified.accept(unverified);
-            return;
-        }
         long retryTimeoutMs =
                 Math.min(
                         now.get(TransactionSettings.ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MAX_MS),
@@ -97,6 +110,8 @@ public final class TransactionVerifier {
         private final Consumer<Map<Partition, VerificationStart>> onVerified;
         private final ExponentialBackoff backoff;
         private final long untilMs;
+        private long gateWaitMs;
+        private boolean wasDelayed;
 
         Verification(
                 ClientTransaction transaction,
@@ -115,6 +130,14 @@ public final class TransactionVerifier {
 
         void begin() {
             var starts = new LinkedHashMap<Partition, VerificationStart>();
+            if (!transaction.brokerAddsPartitions()
+                    && !config.get()
+                            .get(TransactionSettings.TRANSACTION_PARTITION_VERIFICATION_ENABLE)) {
+                firstSequences.keySet().forEach(partition -> starts.put(partition, NOT_NEEDED));
+                passGate(starts);
+                return;
+            }
+            var toConfirm = new ArrayList<TopicPartition>();
             var toVerify = new ArrayList<TopicPartition>();
             firstSequences.forEach((partition, sequence) -> {
                 VerificationStart start =
@@ -126,14 +149,78 @@ public final class TransactionVerifier {
                 starts.put(partition, start);
                 if (start instanceof VerificationStart.Required) {
                     toVerify.add(partition.topicPartition());
+                } else if (gate.needsConfirmation(partition, transaction)) {
+                    toConfirm.add(partition.topicPartition());
                 }
             });
-            if (toVerify.isEmpty()) {
-                onVerified.accept(starts);
+            if (!toConfirm.isEmpty()) {
+                confirm(toConfirm, starts);
+            } else if (toVerify.isEmpty()) {
+                passGate(starts);
             } else {
                 coordinators.submit(
                         transaction, toVerify, errors -> onLoop(() -> onResults(starts, errors)));
             }
+        }
+
+        /// Checks that the coordinator lists the partitions, without adding them. If it does not,
+        /// the client must abort, which takes it to the next epoch.
+        private void confirm(
+                List<TopicPartition> partitions, Map<Partition, VerificationStart> starts) {
+            var query =
+                    new ClientTransaction(
+                            transaction.transactionalId(),
+                            transaction.producerId(),
+                            transaction.producerEpoch(),
+                            TransactionSupport.SUPPORTS_ABORTABLE);
+            coordinators.submit(
+                    query,
+                    partitions,
+                    errors ->
+                            onLoop(() -> {
+                                ErrorCode error =
+                                        partitions.stream()
+                                                .map(errors::get)
+                                                .filter(Objects::nonNull)
+                                                .findFirst()
+                                                .orElse(null);
+                                if (error == null) {
+                                    starts.keySet().stream()
+                                            .filter(each ->
+                                                    partitions.contains(each.topicPartition()))
+                                            .forEach(each -> gate.confirm(each, transaction));
+                                    begin();
+                                } else {
+                                    starts.replaceAll((_, _) -> rejected(error));
+                                    onVerified.accept(starts);
+                                }
+                            }));
+        }
+
+        /// Completes the verification once no partition has another transaction of the producer
+        /// open.
+        private void passGate(Map<Partition, VerificationStart> starts) {
+            starts.replaceAll((partition, start) ->
+                    !(start instanceof VerificationStart.Rejected)
+                                    && gate.delaysWrite(partition, transaction)
+                            ? UNRESOLVED
+                            : start);
+            if (starts.containsValue(UNRESOLVED) && gateWaitMs < GATE_WAIT_MS) {
+                gateWaitMs += GATE_POLL_MS;
+                wasDelayed = true;
+                loop.schedule(GATE_POLL_MS, this::begin);
+            } else if (wasDelayed) {
+                // The marker of that transaction may have invalidated the guards.
+                wasDelayed = false;
+                begin();
+            } else {
+                onVerified.accept(starts);
+            }
+        }
+
+        private static VerificationStart rejected(ErrorCode error) {
+            return new VerificationStart.Rejected(
+                    new ProducerStateError(error, "the transaction coordinator returned " + error));
         }
 
         private void onLoop(Runnable task) {
@@ -156,13 +243,9 @@ public final class TransactionVerifier {
             }
             starts.replaceAll((partition, start) -> {
                 ErrorCode error = errors.get(partition.topicPartition());
-                return error == null
-                        ? start
-                        : new VerificationStart.Rejected(
-                                new ProducerStateError(
-                                        error, "the transaction coordinator returned " + error));
+                return error == null ? start : rejected(error);
             });
-            onVerified.accept(starts);
+            passGate(starts);
         }
     }
 }

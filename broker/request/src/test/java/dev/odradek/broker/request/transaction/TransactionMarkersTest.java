@@ -10,6 +10,7 @@ import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.MarkerAppender;
 import dev.odradek.broker.coordinator.TestFeatures;
 import dev.odradek.broker.coordinator.TestGroups;
+import dev.odradek.broker.coordinator.TransactionGate;
 import dev.odradek.broker.coordinator.cluster.CoordinatorElections;
 import dev.odradek.broker.coordinator.cluster.ImageTopics;
 import dev.odradek.broker.dispatch.CapturingResponder;
@@ -124,7 +125,8 @@ class TransactionMarkersTest {
         var verifier = coordinator.verifier(cluster, tasks, clock, Map.of());
         markers =
                 new WriteTxnMarkersHandler(
-                        new MarkerAppender(lookup, groups, logs.clock()), TIMEOUT_MS);
+                        new MarkerAppender(lookup, groups, TransactionGate.OPEN, logs.clock()),
+                        TIMEOUT_MS);
         commits = new TxnOffsetCommitHandler(groups, topics, lookup, verifier);
         fetches = new OffsetFetchHandler(groups, topics);
     }

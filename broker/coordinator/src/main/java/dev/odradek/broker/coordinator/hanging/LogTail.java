@@ -1,0 +1,119 @@
+package dev.odradek.broker.coordinator.hanging;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.BatchScanner;
+import dev.odradek.wire.record.RecordBatchView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/// Reads a partition backward from its leader, in growing windows, and keeps the entries that a
+/// function extracts from its batches. A later read continues where the previous one has stopped.
+@OwnedBy("the queue of its inquiry")
+final class LogTail<T> {
+    /// The end offset that stands for the high watermark.
+    static final long LATEST = -1;
+
+    private static final long EARLIEST = -2;
+    private static final long WINDOW_OFFSETS_MIN = 64;
+    private static final long WINDOW_OFFSETS_MAX = 65_536;
+    private static final long BYTES_MAX = 4L << 30;
+    private static final int ENTRIES_MAX = 200_000;
+
+    private final ClusterInquiry inquiry;
+    private final TopicPartition partition;
+    private final BiConsumer<RecordBatchView, List<T>> extract;
+    private final List<T> entries = new ArrayList<>();
+    private long startOffset;
+    // All batches from this offset on have been read.
+    private long position;
+    private long windowOffsets = WINDOW_OFFSETS_MIN;
+    private long bytes;
+
+    /// @param extract adds the entries of a batch to those of the preceding batches in its window
+    LogTail(
+            ClusterInquiry inquiry,
+            TopicPartition partition,
+            long endOffset,
+            BiConsumer<RecordBatchView, List<T>> extract) {
+        this.inquiry = inquiry;
+        this.partition = partition;
+        this.position = endOffset;
+        this.extract = extract;
+    }
+
+    /// Returns the entries in log order, once they suffice or the log start is reached.
+    CompletableFuture<List<T>> readUntil(Predicate<List<T>> isEnough) {
+        return (position == LATEST
+                        ? inquiry.offsetAt(partition, LATEST)
+                        : CompletableFuture.completedFuture(position))
+                .thenAccept(offset -> position = offset)
+                .thenCompose(_ -> inquiry.offsetAt(partition, EARLIEST))
+                .thenAccept(offset -> startOffset = offset)
+                .thenCompose(_ -> readWindows(isEnough));
+    }
+
+    long position() {
+        return position;
+    }
+
+    /// Whether the read has ended at deleted records.
+    boolean isCutOff() {
+        return startOffset > 0 && position <= startOffset;
+    }
+
+    private CompletableFuture<List<T>> readWindows(Predicate<List<T>> isEnough) {
+        if (position <= startOffset || isEnough.test(entries)) {
+            return CompletableFuture.completedFuture(List.copyOf(entries));
+        }
+        long from = Math.max(startOffset, position - windowOffsets);
+        var window = new ArrayList<T>();
+        return readWindow(from, window)
+                .thenCompose(_ -> {
+                    entries.addAll(0, window);
+                    position = from;
+                    windowOffsets = Math.min(WINDOW_OFFSETS_MAX, windowOffsets * 2);
+                    return readWindows(isEnough);
+                });
+    }
+
+    /// A batch belongs to the window that has its last offset.
+    private CompletableFuture<Void> readWindow(long offset, List<T> window) {
+        if (bytes > BYTES_MAX || entries.size() > ENTRIES_MAX) {
+            throw ClusterInquiry.failure(
+                    ErrorCode.POLICY_VIOLATION,
+                    "the search of " + partition + " has reached its size limit");
+        }
+        return inquiry.fetch(partition, offset)
+                .thenCompose(records -> {
+                    bytes += records.readableBytes();
+                    long next = offset;
+                    var scanner = new BatchScanner().over(records);
+                    while (next < position && scanner.next()) {
+                        RecordBatchView batch = scanner.batch();
+                        next = batch.nextOffset();
+                        if (batch.magic() == BatchLayout.MAGIC
+                                && next > offset
+                                && next <= position) {
+                            if (!batch.isCrcValid()) {
+                                throw ClusterInquiry.failure(
+                                        ErrorCode.CORRUPT_MESSAGE,
+                                        partition + " is damaged at offset " + batch.baseOffset());
+                            }
+                            extract.accept(batch, window);
+                        }
+                    }
+                    if (next <= offset) {
+                        throw ClusterInquiry.failure(
+                                ErrorCode.OFFSET_NOT_AVAILABLE,
+                                partition + " returned no records at offset " + offset);
+                    }
+                    return next < position ? readWindow(next, window) : CompletableFuture.allOf();
+                });
+    }
+}

@@ -1,0 +1,382 @@
+package dev.odradek.broker.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.broker.coordinator.CoordinatorType;
+import dev.odradek.sim.SimDisk;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.AddPartitionsToTxnRequest;
+import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.EndTxnRequest;
+import dev.odradek.wire.message.EndTxnResponse;
+import dev.odradek.wire.message.InitProducerIdResponse;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.TxnOffsetCommitRequest;
+import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
+import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
+import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.RecordCursor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Cuts chosen logs back to chosen steps of a transaction, as a power failure can, and lets the
+/// application continue long before the periodic check.
+class InterruptedTransactionsTest extends SettingsFixture {
+    private static final String OTHER = "other";
+    private static final String STATE = InternalTopics.TRANSACTION_STATE;
+    private static final String OFFSETS = InternalTopics.GROUP_OFFSETS;
+
+    private final Map<String, Integer> keptBytes = new TreeMap<>();
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 1", "true, 3", "false, 3"})
+    void forgottenTransactionIsNotCommittedWithTheNextOne(boolean bumps, int brokers) {
+        Application first = begin(bumps, brokers);
+        first.write(TOPIC, OTHER, OFFSETS).end(true);
+        keep(STATE);
+        first.write(TOPIC, OTHER, OFFSETS);
+        cutPower();
+
+        new Application(bumps).write(TOPIC, OFFSETS).end(true);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("commit abort commit");
+        assertThat(outcomes(OFFSETS)).isEqualTo("commit abort commit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 1", "true, 3", "false, 3"})
+    void completesACommitThatOnlyTheCoordinatorHas(boolean bumps, int brokers) {
+        Application first = begin(bumps, brokers);
+        first.write(TOPIC, OFFSETS).end(false).write(TOPIC, OFFSETS);
+        keep(TOPIC, OFFSETS);
+        first.end(true);
+        cutPower();
+
+        new Application(bumps).write(TOPIC, OFFSETS).end(false);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("abort commit abort");
+        assertThat(outcomes(OFFSETS)).isEqualTo("abort commit abort");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 1", "true, 3", "false, 3"})
+    void coordinatorThatHasLostItsDecisionDoesNotAbortHalfOfACommit(boolean bumps, int brokers) {
+        Application first = begin(bumps, brokers).write(TOPIC, OTHER);
+        keep(TOPIC, STATE);
+        first.end(true);
+        cutPower();
+
+        new Application(bumps).write(TOPIC).end(false);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("commit abort");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300})
+    void completesACommitThatOnlyAnotherPartitionHas(int laterBatches) {
+        Application first = begin(true, 3);
+        keep(STATE);
+        first.write(TOPIC, OTHER);
+        keep(OTHER);
+        first.end(true);
+        write(laterBatches, 4_000);
+        cutPower();
+
+        new Application(true).write(OTHER).end(false);
+
+        assertThat(outcomes(OTHER)).isEqualTo("commit abort");
+    }
+
+    @Test
+    void producerWithAReusedEpochNeitherJoinsNorCommitsTheTransaction() {
+        Application first = begin(true, 1);
+        keep(STATE);
+        first.write(TOPIC).end(true).write(TOPIC);
+        cutPower();
+
+        var second = new Application(true);
+        assertThat(second.epoch).isEqualTo(first.epoch);
+        assertError(second.tryWrite(TOPIC), ErrorCode.TRANSACTION_ABORTABLE);
+        second.write(OTHER).end(true).write(TOPIC).end(true);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("commit abort commit");
+    }
+
+    @Test
+    void markerOfATransactionWithoutRecordsDoesNotCommitTheForgottenOne() {
+        Application first = begin(false, 1);
+        keep(STATE);
+        first.write(TOPIC);
+        cutPower();
+
+        var second = new Application(false);
+        second.add(TOPIC);
+        second.end(true);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("abort");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void survivingProducerDoesNotCommitWhatItHasAborted(boolean bumps) {
+        Application application = begin(bumps, 1).write(TOPIC);
+        keep(TOPIC);
+        application.end(false);
+        cutPower();
+
+        application.write(TOPIC).end(true);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("abort commit");
+    }
+
+    @Test
+    void survivingProducerCommitsInAPartitionThatItsCoordinatorHasForgotten() {
+        Application application = begin(true, 1);
+        keep(STATE);
+        application.write(TOPIC);
+        cutPower();
+
+        application.write(OTHER).end(true).write(TOPIC).end(false);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("commit abort");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 1", "true, 3", "false, 3"})
+    void transactionContinuesIfNothingIsLost(boolean bumps, int brokers) {
+        Application application = begin(bumps, brokers);
+        application.write(TOPIC, OTHER).end(true).write(TOPIC, OTHER);
+        cutPower();
+
+        application.write(TOPIC).end(false);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("commit abort");
+        assertThat(outcomes(OTHER)).isEqualTo("commit abort");
+    }
+
+    @Test
+    void producerWaitsForTheOperatorIfTheOutcomeIsUnknown() {
+        Application first = begin(false, 1);
+        keep(STATE);
+        first.write(TOPIC, OTHER);
+        keep(TOPIC);
+        first.end(true);
+        cutPower();
+
+        var second = new Application(false);
+        assertError(second.tryWrite(TOPIC), ErrorCode.NOT_ENOUGH_REPLICAS);
+        run(40_000);
+        assertError(second.tryWrite(TOPIC), ErrorCode.NOT_ENOUGH_REPLICAS);
+        assertThat(outcomes(TOPIC)).isEqualTo("open");
+
+        call(
+                1,
+                Apis.WRITE_TXN_MARKERS,
+                HangingTransactions.abortRequest(
+                        new TopicPartition(TOPIC, 0), log().activeProducers().getFirst()));
+        second.write(TOPIC).end(true);
+        assertThat(outcomes(TOPIC)).isEqualTo("abort commit");
+    }
+
+    @Test
+    void abortsNothingWhileThePartitionWithTheCommitIsOffline() {
+        Application first = begin(true, 3);
+        keep(STATE);
+        first.write(TOPIC, OTHER);
+        keep(TOPIC);
+        first.end(true);
+        cutPower();
+        ClusterNode witness = node(partition(OTHER).leader());
+        witness.machine.kill();
+
+        var second = new Application(true);
+        assertError(second.tryWrite(TOPIC), ErrorCode.NOT_ENOUGH_REPLICAS);
+        witness.start();
+        msUntil(() -> second.tryWrite(TOPIC) == 0);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("commit open");
+    }
+
+    private Application begin(boolean bumps, int brokers) {
+        launch(
+                setup(
+                        1,
+                        brokers,
+                        "offsets.topic.num.partitions=1 odradek.flush.window.ms=0 transaction.abort.timed.out.transaction.cleanup.interval.ms=600000"));
+        int coordinator = coordinator(CoordinatorType.TRANSACTION);
+        coordinator(CoordinatorType.GROUP);
+        createTopic(TOPIC, 1, 1);
+        createTopic(OTHER, 1, coordinator == 3 ? 2 : brokers);
+        return new Application(bumps);
+    }
+
+    /// Lets these topics lose all later records in the power cut.
+    private void keep(String... topics) {
+        for (String topic : topics) {
+            keptBytes.put(
+                    topic,
+                    Objects.requireNonNull(
+                                    node(partition(topic).leader())
+                                            .machine
+                                            .disk()
+                                            .peek(segment(topic)))
+                            .length);
+        }
+    }
+
+    private static Path segment(String topic) {
+        return DATA.resolve(topic + "-0/00000000000000000000.log");
+    }
+
+    private void cutPower() {
+        for (ClusterNode node : cluster.fleet.all()) {
+            node.machine.kill();
+            SimDisk disk = node.machine.disk();
+            keptBytes.forEach((topic, bytes) -> {
+                if (disk.peek(segment(topic)) != null) {
+                    try (var file = disk.mount().open(segment(topic), Disk.Access.UPDATE)) {
+                        file.truncate(bytes);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                }
+            });
+            disk.syncFromOtherProcess();
+            disk.cutPower();
+        }
+        cluster.fleet.all().forEach(ClusterNode::start);
+        await(() -> cluster.fleet.all().stream().allMatch(ClusterNode::isServing));
+        run(5_000);
+    }
+
+    /// Returns the outcomes of a topic's transactions as consumers see them, in order.
+    private String outcomes(String topic) {
+        var outcomes = new ArrayList<String>();
+        boolean isOpen = false;
+        for (String kind : read(topic, InterruptedTransactionsTest::kindOf)) {
+            if (kind.equals("open") && !isOpen) {
+                outcomes.add(kind);
+                isOpen = true;
+            } else if (isOpen && !kind.equals("open")) {
+                outcomes.set(outcomes.size() - 1, kind);
+                isOpen = false;
+            }
+        }
+        return String.join(" ", outcomes);
+    }
+
+    private static String kindOf(RecordBatchView batch, RecordCursor record) {
+        if (!batch.isControl()) {
+            return "open";
+        }
+        return Objects.requireNonNull(ControlRecords.endTxnMarker(record)).committed()
+                ? "commit"
+                : "abort";
+    }
+
+    /// One instance of a producer, with or without an epoch for each transaction.
+    private final class Application {
+        private final boolean bumps;
+        private final long id;
+        private final Map<String, Integer> sequences = new TreeMap<>();
+        private short epoch;
+
+        Application(boolean bumps) {
+            InitProducerIdResponse response = initProducer(600_000);
+            assertError(response.errorCode(), ErrorCode.NONE);
+            this.bumps = bumps;
+            this.id = response.producerId();
+            this.epoch = response.producerEpoch();
+        }
+
+        void add(String topic) {
+            var added = new AddPartitionsToTxnTopic().name(topic).partitions(List.of(0));
+            call(
+                    partition(STATE).leader(),
+                    Apis.ADD_PARTITIONS_TO_TXN,
+                    3,
+                    new AddPartitionsToTxnRequest()
+                            .v3AndBelowTransactionalId(GROUP)
+                            .v3AndBelowProducerId(id)
+                            .v3AndBelowProducerEpoch(epoch)
+                            .v3AndBelowTopics(List.of(added)));
+        }
+
+        Application write(String... topics) {
+            for (String topic : topics) {
+                assertError(tryWrite(topic), ErrorCode.NONE);
+                sequences.merge(topic, 1, Integer::sum);
+            }
+            return this;
+        }
+
+        short tryWrite(String topic) {
+            if (!bumps) {
+                add(topic);
+            }
+            int leader = partition(topic).leader();
+            if (topic.equals(OFFSETS)) {
+                var offsets =
+                        new TxnOffsetCommitRequestTopic()
+                                .name(TOPIC)
+                                .partitions(List.of(new TxnOffsetCommitRequestPartition()));
+                var request =
+                        new TxnOffsetCommitRequest()
+                                .transactionalId(GROUP)
+                                .groupId(GROUP)
+                                .producerId(id)
+                                .producerEpoch(epoch)
+                                .topics(List.of(offsets));
+                return call(leader, Apis.TXN_OFFSET_COMMIT, bumps ? 5 : 3, request)
+                        .topics()
+                        .getFirst()
+                        .partitions()
+                        .getFirst()
+                        .errorCode();
+            }
+            ProduceRequest request =
+                    new ClientBatch(GROUP, id, epoch, sequences.getOrDefault(topic, 0), 0, 1)
+                            .request(new TopicPartition(topic, 0), Uuid.ZERO, wallMs());
+            return call(leader, Apis.PRODUCE, bumps ? 12 : 9, request)
+                    .responses()
+                    .getFirst()
+                    .partitionResponses()
+                    .getFirst()
+                    .errorCode();
+        }
+
+        Application end(boolean commit) {
+            var request =
+                    new EndTxnRequest()
+                            .transactionalId(GROUP)
+                            .producerId(id)
+                            .producerEpoch(epoch)
+                            .committed(commit);
+            EndTxnResponse response =
+                    call(partition(STATE).leader(), Apis.END_TXN, bumps ? 5 : 3, request);
+            assertError(response.errorCode(), ErrorCode.NONE);
+            if (bumps) {
+                epoch = response.producerEpoch();
+                sequences.clear();
+            }
+            run(500);
+            return this;
+        }
+    }
+}
