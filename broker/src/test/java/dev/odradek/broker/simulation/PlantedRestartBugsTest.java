@@ -72,7 +72,7 @@ class PlantedRestartBugsTest extends PlantedBugSuite {
                             .describedAs(
                                     "after a power cut, a leader adds a later epoch to an open transaction")
                             .plantedBy(PlantedTransactionBugs.NO_WRITE_WAITS)
-                            .foundBy(HangingScheduleTest.ONLY_REQUESTED_COMMITS, 1, BUILD),
+                            .foundBy(HangingScheduleTest.ONLY_REQUESTED_COMMITS, 7, BUILD),
                     bug(27, "MARKER_OVERRULES_A_LOST_COMMIT")
                             .describedAs(
                                     "a coordinator that has lost its decision aborts half of a commit")

@@ -83,6 +83,7 @@ enum Preset {
                     entry(Trait.FREQUENT_FAULTS, 80),
                     entry(Trait.DATA_LOSS, 35),
                     entry(Trait.DISTURBED_SHUTDOWNS, 25),
+                    entry(Trait.TRANSACTIONS, 10),
                     entry(Trait.SHORT_TIMEOUTS, 90),
                     entry(Trait.ONE_CONTROLLER, 75),
                     entry(Trait.METADATA_DIR, 60),

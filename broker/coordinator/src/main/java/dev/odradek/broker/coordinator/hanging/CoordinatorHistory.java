@@ -113,8 +113,8 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
 
     private static Set<TopicPartition> listedIn(
             TransactionLogValue value, Set<TopicPartition> checked) {
-        return Stream.ofNullable(value.transactionPartitions())
-                .flatMap(List::stream)
+        var topics = value.transactionPartitions(); if (topics == null) { return Set.of(); }
+return topics.stream()
                 .flatMap(topic ->
                         topic.partitionIds().stream()
                                 .map(index -> new TopicPartition(topic.topic(), index)))
@@ -162,8 +162,10 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
 
     /// Whether the coordinator has yet to complete an attempt.
     boolean isInProgress(Attempt attempt) {
-        return changes.getLast()
-                .equals(Objects.requireNonNullElse(attempt.decision, attempt.additions.getLast()));
+        int last =
+                changes.lastIndexOf(
+                        Objects.requireNonNullElse(attempt.decision, attempt.additions.getLast()));
+        return changes.stream().skip(last + 1L).allMatch(each -> each.state.isPrepared());
     }
 
     /// Returns the latest producer epoch, or -1 if there is none.

@@ -47,14 +47,14 @@ final class HangingRules {
     /// The state of the transaction in its partition.
     ///
     /// @param previous the marker before it, if that has the same producer epoch
-    /// @param isPreviousDeleted whether there may have been such a marker before the log start
-    /// @param isInherited whether it began under an earlier leader
+    /// @param isPreviousUnknown whether such a marker may be deleted, or too far back
+    /// @param restartMs the wall-clock time of a later start of this broker, or `Long.MAX_VALUE`
     record Subject(
             TopicPartition partition,
             ActiveProducer producer,
             @Nullable ProducerTrace previous,
-            boolean isPreviousDeleted,
-            boolean isInherited) {
+            boolean isPreviousUnknown,
+            long restartMs) {
         /// Returns the time of the previous marker, or 0.
         long sinceMs() {
             return previous == null ? 0 : previous.timestampMs();
@@ -89,10 +89,10 @@ final class HangingRules {
                 attempt.additions().getFirst().timeMs() < subject.sinceMs()
                         && attempt.decision() instanceof Change decision
                         && decision.timeMs() <= subject.sinceMs();
-        // A single broker becomes the leader of all its partitions at once.
+        // A partition is added before its records are written.
         boolean isLater =
                 trustsClock
-                        && subject.isInherited
+                        && addition.timeMs() >= subject.restartMs
                         && addition.coordinatorEpoch() >= history.coordinatorEpoch();
         return !isEarlier && !isLater;
     }
@@ -102,7 +102,7 @@ final class HangingRules {
         long decidedMs =
                 attempt.decision() instanceof Change decision ? decision.timeMs() : Long.MAX_VALUE;
         return reachesBack()
-                && !subject.isPreviousDeleted
+                && !subject.isPreviousUnknown
                 && decidedMs > sinceMs
                 && (attempt.additions().getFirst().timeMs() >= sinceMs
                         || (attempt.isUninterrupted() && decidedMs > sinceMs + SKEW_MS));

@@ -79,6 +79,7 @@ public final class HangingTransactionMonitor {
     private final MarkerAppender markers;
     private final TransactionHolds holds;
     private final RateLimitedLog reports = RateLimitedLog.forFailures(log);
+    private final long startMs;
     private final long intervalMs;
     private final long timeoutMsMax;
     private Map<TopicPartition, Stall> stalls = Map.of();
@@ -110,6 +111,7 @@ public final class HangingTransactionMonitor {
                         statePartitions);
         this.markers = markers;
         this.holds = holds;
+        this.startMs = node.clock().wallMs();
         this.intervalMs =
                 Math.max(
                         INTERVAL_MS_MIN,
@@ -195,6 +197,7 @@ public final class HangingTransactionMonitor {
                         timeoutMsMax,
                         !config.get(SecuritySettings.AUTHORIZER_CLASS_NAME).isEmpty(),
                         config.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
+                        startMs,
                         node.clock().wallMs());
         return new Resolution(inquiry, holds, this::writeMarker, limits, transactions)
                 .run()

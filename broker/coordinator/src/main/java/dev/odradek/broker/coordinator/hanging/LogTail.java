@@ -58,6 +58,10 @@ final class LogTail<T> {
                 .thenCompose(_ -> readWindows(isEnough));
     }
 
+    long bytesRead() {
+        return bytes;
+    }
+
     long position() {
         return position;
     }

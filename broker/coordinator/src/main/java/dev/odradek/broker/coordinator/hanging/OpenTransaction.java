@@ -3,7 +3,7 @@ package dev.odradek.broker.coordinator.hanging;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.ActiveProducer;
 
-/// A transaction that has held back the last stable offset of a partition that this broker leads.
+/// A transaction that is open in a partition that this broker leads.
 ///
 /// @param openMs a lower bound of its age
 /// @param isAwaited whether a write or a marker waits for its resolution

@@ -23,6 +23,8 @@ final class ProducerEvidence {
     /// A search goes back this much further than the clocks require.
     private static final long MARGIN_MS = 60_000;
 
+    private static final long PREVIOUS_BYTES_MAX = 64 << 20;
+
     /// The result of a search for markers.
     static final class Markers {
         final List<Ending> endings = new ArrayList<>();
@@ -47,23 +49,34 @@ final class ProducerEvidence {
     }
 
     /// Finds the marker that precedes a transaction in its own partition.
-    CompletableFuture<Subject> subjectOf(OpenTransaction open) {
+    ///
+    /// @param startMs the wall-clock time at which this broker has started
+    CompletableFuture<Subject> subjectOf(OpenTransaction open, long startMs) {
         ActiveProducer producer = open.producer();
         TopicPartition id = open.partition().topicPartition();
-        boolean isInherited = TransactionHolds.isInherited(open.partition(), producer);
+        boolean precedesStart =
+                TransactionHolds.isInherited(open.partition(), producer)
+                        && producer.lastTimestampMs() < startMs;
         LogTail<ProducerTrace> tail =
                 tailOf(id, producer.coordinatorEpoch() < 0 ? 0 : producer.transactionFirstOffset());
-        return tail.readUntil(traces -> !traces.isEmpty())
+        return tail.readUntil(traces -> !traces.isEmpty() || tail.bytesRead() > PREVIOUS_BYTES_MAX)
                 .thenApply(traces -> {
                     ProducerTrace last = traces.isEmpty() ? null : traces.getLast();
                     boolean hasEpoch = last != null && last.epoch() == producer.epoch();
                     ProducerTrace previous =
                             last != null && hasEpoch && last.marker() != null ? last : null;
-                    boolean isDeleted =
+                    boolean isUnknown =
                             last == null
                                     ? producer.coordinatorEpoch() >= 0
                                     : hasEpoch && previous == null;
-                    return new Subject(id, producer, previous, isDeleted, isInherited);
+                    return new Subject(
+                            id,
+                            producer,
+                            previous,
+                            isUnknown,
+                            precedesStart && (last == null || last.timestampMs() < startMs)
+                                    ? startMs
+                                    : Long.MAX_VALUE);
                 });
     }
 

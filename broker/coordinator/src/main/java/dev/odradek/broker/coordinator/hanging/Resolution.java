@@ -38,8 +38,10 @@ final class Resolution {
     /// @param timeoutMsMax `transaction.max.timeout.ms`
     /// @param mayBeHidden whether an authorizer may hide transactional IDs from this broker
     /// @param expirationMs `producer.id.expiration.ms`
+    /// @param startMs the wall-clock time at which this broker has started
     /// @param nowMs wall-clock time
-    record Limits(long timeoutMsMax, boolean mayBeHidden, long expirationMs, long nowMs) {}
+    record Limits(
+            long timeoutMsMax, boolean mayBeHidden, long expirationMs, long startMs, long nowMs) {}
 
     /// @param unresolved the hanging transactions that stay open, each with the reason
     /// @param failed the transactions whose check has failed
@@ -129,7 +131,7 @@ final class Resolution {
                         .map(each -> each.partition().topicPartition())
                         .collect(Collectors.toSet());
         ProducerEvidence logs = evidenceOf(open);
-        return logs.subjectOf(open)
+        return logs.subjectOf(open, limits.startMs())
                 .thenCompose(subject ->
                         logs.historyOf(subject, view, checked)
                                 .thenAccept(history -> {
