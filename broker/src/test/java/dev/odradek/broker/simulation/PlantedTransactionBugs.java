@@ -30,7 +30,7 @@ final class PlantedTransactionBugs {
                                             "onResults",
                                             "get",
                                             "java.util.Map"))
-                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 9, LONG),
+                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 17, LONG),
                     bug(117, "ABORT_INDEX_ENDS_EARLY")
                             .describedAs(
                                     "A follower's index entry takes its last stable offset from a transaction after the marker")
@@ -45,7 +45,7 @@ final class PlantedTransactionBugs {
                                             "entryAt",
                                             "min",
                                             "log.PlantedLog#storedOffset"))
-                            .foundBy(AbortIndexCheck.INDEX_MATCHES_MARKERS, 31, LONG),
+                            .foundBy(AbortIndexCheck.INDEX_MATCHES_MARKERS, 53, LONG),
                     bug(27, "REPLACED_PRODUCER_ADDS_PARTITIONS")
                             .describedAs(
                                     "KIP-890: a partition is added for a producer that was replaced")

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The latest records of a producer in `__transaction_state`, oldest first. Unlike the
@@ -113,8 +112,11 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
 
     private static Set<TopicPartition> listedIn(
             TransactionLogValue value, Set<TopicPartition> checked) {
-        var topics = value.transactionPartitions(); if (topics == null) { return Set.of(); }
-return topics.stream()
+        var topics = value.transactionPartitions();
+        if (topics == null) {
+            return Set.of();
+        }
+        return topics.stream()
                 .flatMap(topic ->
                         topic.partitionIds().stream()
                                 .map(index -> new TopicPartition(topic.topic(), index)))
