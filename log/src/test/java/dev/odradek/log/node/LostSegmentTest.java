@@ -4,9 +4,12 @@ import static dev.odradek.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.base.disk.FileStamp;
 import dev.odradek.log.KafkaLog;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.recover.LogManifest;
+import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.SegmentInventory;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.SegmentFiles;
@@ -15,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -158,6 +162,23 @@ final class LostSegmentTest {
         lose(3);
 
         assertThat(TestNode.values(node.start())).hasSize(9);
+    }
+
+    /// Releases up to 1.1.0 would otherwise resume the log, and keep the inventory.
+    @Test
+    void manifestHidesTheStampOfTheDirectory() throws IOException {
+        node.start();
+        node.stop();
+
+        FileStamp stamp = node.disk.stamp(node.partitionPath());
+        assertThat(LogManifest.read(node.disk, path).values())
+                .extracting(LogSummary::directory)
+                .containsExactly(stamp);
+        assertThat(HexFormat.of().formatHex(Files.readAllBytes(path.resolve(".odradek-manifest"))))
+                .contains("%016x%016x".formatted(stamp.inode(), stamp.modifiedNs()))
+                .doesNotContain(
+                        "%016x%016x%016x"
+                                .formatted(stamp.inode(), stamp.modifiedNs(), stamp.sizeBytes()));
     }
 
     @Test

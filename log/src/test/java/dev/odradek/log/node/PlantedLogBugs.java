@@ -243,13 +243,13 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-3968 in the cleaner: the renames of a swap are not synced")
                             .plantedBy(dropCall("log.SegmentSwap", "swap", "syncDirectory"))
-                            .foundBy(RECOVERED_RECORDS_MATCH, 1059, LONG)
+                            .foundBy(RECOVERED_RECORDS_MATCH, 1196, LONG)
                             .missedByUnitTests(),
                     bug(17, "CLEANED_SEGMENT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-10101 in the cleaner: a segment is swapped in before it is durable")
                             .plantedBy(dropCall("log.compact.GroupRewrite", "finish", "force"))
-                            .foundBy(LOOKUPS_MATCH, 21, LONG));
+                            .foundBy(LOOKUPS_MATCH, 118, LONG));
 
     /// For [CheckpointSchedule].
     static final List<PlantedBug> IN_CHECKPOINTS =

@@ -73,7 +73,7 @@ final class PlantedTieredLogBugs {
                                             "log.RemovedSegments",
                                             "removeAfterRecords",
                                             "syncDirectory"))
-                            .foundBy(PRODUCERS_MATCH, 672, LONG),
+                            .foundBy(PRODUCERS_MATCH, 792, LONG),
                     bug(17, "UNFLUSHED_SEGMENT_COPIED")
                             .describedAs(
                                     "a power cut removes records from the log that are in remote storage")
