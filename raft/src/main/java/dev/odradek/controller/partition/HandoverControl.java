@@ -80,6 +80,8 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
     private final Map<PartitionId, Election> elections = new TreeMap<>();
     // A partition can await both, and either can become obsolete first.
     private final Map<PartitionId, Demotion> demotions = new TreeMap<>();
+    // The partition epoch in which a ready leader was left in place, and so has ended its hold.
+    private final Map<PartitionId, Integer> declinedEpochs = new HashMap<>();
     private long nextReviewMs = Long.MIN_VALUE;
 
     /// @param newest supplies the state that includes all appended records
@@ -199,6 +201,23 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
         }
     }
 
+    /// Notes that the proposal of a ready leader has changed nothing.
+    void onDeclined(PartitionId id, PartitionRegistration partition) {
+        declinedEpochs.put(id, partition.partitionEpoch());
+    }
+
+    /// Whether an election is planned, but the proposal of a ready leader could be a delayed
+    /// duplicate of a declined one.
+    boolean needsNewProposal(PartitionId id, PartitionRegistration partition) {
+        return (elections.containsKey(id) || demotions.containsKey(id))
+                && wasDeclined(id, partition);
+    }
+
+    private boolean wasDeclined(PartitionId id, @Nullable PartitionRegistration partition) {
+        return partition != null
+                && Objects.equals(declinedEpochs.get(id), partition.partitionEpoch());
+    }
+
     /// Called before the leader's proposal to add replicas to the ISR is applied.
     void onIsrExpansion(
             ClusterView view, TopicImage topic, int index, PartitionRegistration partition) {
@@ -261,6 +280,9 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
         ClusterView view = newest.get();
         long nowMs = clock.monotonicMs();
         settlingUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
+        declinedEpochs
+                .keySet()
+                .removeIf(id -> !wasDeclined(id, view.image().topics().partition(id)));
         elections
                 .entrySet()
                 .removeIf(each -> {

@@ -99,6 +99,14 @@ public final class PartitionControl {
         if (error != ErrorCode.NONE) {
             return result.errorCode(error.code());
         }
+        var key = new PartitionId(topic.id(), id);
+        boolean isReady = PrivateTag.HANDOVER.find(requested.unknownTaggedFields()) != null;
+        if (isReady && handovers.needsNewProposal(key, partition)) {
+            // An empty change bumps the partition epoch, in which a ready leader proposes again.
+            var bump = new PartitionChangeRecord().topicId(topic.id()).partitionId(id);
+            records.add(new VersionedRecord(bump, view.version().partitionRecordVersion()));
+            return result.errorCode(ErrorCode.INVALID_UPDATE_VERSION.code());
+        }
         var change =
                 view.change(topic, id, partition)
                         .isr(wanted)
@@ -106,8 +114,8 @@ public final class PartitionControl {
         if (view.isUncleanElectionEnabled(topic)) {
             change.election(PartitionChange.Election.UNCLEAN);
         }
-        if (PrivateTag.HANDOVER.find(requested.unknownTaggedFields()) != null) {
-            handovers.onReady(view, new PartitionId(topic.id(), id), partition, change);
+        if (isReady) {
+            handovers.onReady(view, key, partition, change);
         } else if (!partition.isr().containsAll(wanted)) {
             handovers.onIsrExpansion(view, topic, id, partition);
         }
@@ -121,6 +129,8 @@ public final class PartitionControl {
                 // The change completed a reassignment or a handover that moved the leadership.
                 return result.errorCode(ErrorCode.NEW_LEADER_ELECTED.code());
             }
+        } else if (isReady) {
+            handovers.onDeclined(key, partition);
         }
         return result.leaderId(partition.leader())
                 .isr(new ArrayList<>(partition.isr()))

@@ -215,6 +215,24 @@ class HandoverControlTest {
     }
 
     @Test
+    void duplicateOfDeclinedProposalElectsNoLeader() {
+        create(1, 2);
+        cluster.reassign("t", List.of(2, 1));
+        PartitionRegistration declined = partition();
+        handOver(1, 2);
+        handOver(1, 2);
+        assertThat(partition()).isEqualTo(declined);
+        advance(TestCluster.LEADER_IMBALANCE_CHECK_MS);
+
+        cluster.expandIsr(topicId, 0, declined, List.of(1, 2), TAG);
+        cluster.expandIsr(topicId, 0, declined, List.of(1, 2), TAG);
+        assertThat(partition().leader()).isEqualTo(1);
+
+        handOver(1, 2);
+        assertThat(partition().leader()).isEqualTo(2);
+    }
+
+    @Test
     void onlyRequestedElectionIsUrgent() {
         create(1, 2);
         cluster.reassign("t", List.of(2, 1));
