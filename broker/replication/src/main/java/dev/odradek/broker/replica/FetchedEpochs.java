@@ -40,6 +40,9 @@ final class FetchedEpochs {
     private long doubtfulUntil = Long.MIN_VALUE;
     // The batch at which a response was last cut.
     private @Nullable EpochEntry deferred;
+    // The last deferred batch that arrived again. A log that starts within it is restarted, and
+    // then passes the same response a second time.
+    private @Nullable EpochEntry confirmed;
 
     FetchedEpochs(int leaderEpoch) {
         this.leaderEpoch = leaderEpoch;
@@ -67,10 +70,11 @@ final class FetchedEpochs {
                     && epoch != previous
                     && !mayBegin(epoch, previous, nextOffset, highWatermark)) {
                 var start = new EpochEntry(epoch, batch.baseOffset());
-                if (sizeBytes > 0 || !start.equals(deferred)) {
+                if (sizeBytes > 0 || !(start.equals(deferred) || start.equals(confirmed))) {
                     deferred = start;
                     return records.slice(records.readerIndex(), sizeBytes);
                 }
+                confirmed = start;
             }
             previous = epoch;
             nextOffset = batch.nextOffset();

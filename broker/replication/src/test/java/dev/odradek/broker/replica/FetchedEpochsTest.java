@@ -63,6 +63,20 @@ class FetchedEpochsTest {
                 .isTrue();
     }
 
+    /// A log that starts within the first batch rejects the response, and is restarted with it.
+    @Test
+    void confirmedBatchStaysAcceptableWhenALaterOneIsDeferred() {
+        var epochs = new FetchedEpochs(SENDER_EPOCH);
+        List<Integer> log = List.of(SENDER_EPOCH + 1, SENDER_EPOCH + 2);
+        receive(epochs, new ArrayList<>(), log, 2);
+        receive(epochs, new ArrayList<>(), log, 2);
+
+        var restarted = new ArrayList<Integer>();
+        receive(epochs, restarted, log, 2);
+
+        assertThat(restarted).containsExactly(SENDER_EPOCH + 1);
+    }
+
     /// Each epoch has one writer, so it continues only one of two diverged logs.
     private static boolean canDivergeAt(List<Integer> sent, List<Integer> later, int offset) {
         return later.subList(offset, LENGTH).stream()
