@@ -353,7 +353,11 @@ public final class LogRecovery {
         boolean hasAbortIndex = lost.hasAbortIndex(segment);
         // The snapshot after the segment also covers the batches that the damage has destroyed.
         List<Long> laterSnapshots = producers.snapshots().setAsideFrom(nextBaseOffset);
+        // If the next segments were lost with their snapshots, the last of them needs the later
+        // ones.
+        List<Long> afterLoss = producers.snapshots().setAsideFrom(lost.skipLost(nextBaseOffset));
         startScan(segment);
+        producers.snapshots().addAll(afterLoss);
         SegmentRecovery.startRebuild(segment, true);
         indexer.indexAroundDamage(
                 segment,

@@ -39,6 +39,8 @@ final class LostRecords {
     private final RecoveryRequest request;
     private final Disk disk;
     private final Map<Long, SegmentSummary> summaries = new HashMap<>();
+    // By the base offset of each new placeholder, that of the next segment that is not lost.
+    private final Map<Long, Long> lostUntil = new HashMap<>();
     private final @Nullable LogSummary atShutdown;
     private SegmentInventory stored = SegmentInventory.EMPTY;
     // Empty if the stored one describes other files.
@@ -106,6 +108,7 @@ final class LostRecords {
         candidates.addAll(summaries.keySet());
         candidates.addAll(inventory.entries().keySet());
         candidates.removeAll(segments);
+        var endOffsets = new HashMap<Long, Long>();
         for (long baseOffset : candidates.reversed()) {
             Long previous = segments.lower(baseOffset);
             Long next = segments.higher(baseOffset);
@@ -116,7 +119,7 @@ final class LostRecords {
             boolean mayBeElsewhere =
                     previous == null
                             ? request.start().isFromCheckpoint()
-                            : content(previous).endOffset() > baseOffset;
+                            : endOffset(previous, endOffsets) > baseOffset;
             if (window.isLost(
                     baseOffset,
                     next,
@@ -127,8 +130,25 @@ final class LostRecords {
                 // Retention falls back on this time.
                 disk.lastModifiedMs(file(baseOffset), disk.lastModifiedMs(file(next)));
                 segments.add(baseOffset);
+                lostUntil.put(baseOffset, skipLost(next));
             }
         }
+    }
+
+    /// Returns the base offset of the first segment from `baseOffset` on that [#markMissing] has
+    /// not created.
+    long skipLost(long baseOffset) {
+        return lostUntil.getOrDefault(baseOffset, baseOffset);
+    }
+
+    /// @param known the results of earlier calls, each of which has read a whole segment
+    private long endOffset(long baseOffset, Map<Long, Long> known) throws IOException {
+        Long endOffset = known.get(baseOffset);
+        if (endOffset == null) {
+            endOffset = content(baseOffset).endOffset();
+            known.put(baseOffset, endOffset);
+        }
+        return endOffset;
     }
 
     private boolean hadRecords(long baseOffset) throws IOException {
