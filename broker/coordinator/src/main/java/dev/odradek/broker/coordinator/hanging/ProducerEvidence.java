@@ -111,76 +111,79 @@ final class ProducerEvidence {
             HangingRules rules,
             Map<TopicPartition, ActiveProducer> states,
             long nowMs) {
-        short epoch = open.producer().epoch();
-        long untilMs = rules.openUntilMs(nowMs);
-        // The earlier time is safe if the producer's clock is ahead, or the coordinator's record is
-        // from after the loss.
-        long fromMs =
-                Math.max(
-                        0,
-                        Math.min(untilMs, Math.max(0, open.producer().lastTimestampMs()))
-                                - MARGIN_MS);
-        var markers = new Markers();
+        var search = new MarkerSearch(open.producer(), rules, nowMs);
         var candidates = new TreeMap<>(states);
         candidates.remove(open.partition().topicPartition());
-        candidates
-                .values()
-                .removeIf(each ->
-                        each.epoch() < epoch
-                                || (each.coordinatorEpoch() < 0
-                                        && each.transactionFirstOffset() >= 0));
+        candidates.values().removeIf(search::excludes);
         return ClusterInquiry.inTurn(
                         candidates.entrySet().iterator(),
-                        each -> {
-                            TopicPartition id = each.getKey();
-                            LogTail<ProducerTrace> tail =
-                                    tails.computeIfAbsent(id, _ -> tailOf(id, LogTail.LATEST));
-                            return inquiry.offsetAt(id, fromMs)
-                                    .thenCompose(offset ->
-                                            tail.readUntil(traces ->
-                                                    suffice(
-                                                            traces,
-                                                            epoch,
-                                                            rules.unmarkedUntilMs(),
-                                                            offset < 0
-                                                                    || tail.position() <= offset)))
-                                    .thenAccept(traces -> {
-                                        markers.endings.addAll(
-                                                ProducerTrace.endings(
-                                                        id, traces, epoch, rules.bumpsEpochs()));
-                                        markers.mayBeDeleted |=
-                                                tail.isCutOff()
-                                                        && each.getValue().lastTimestampMs()
-                                                                > untilMs
-                                                        && (traces.isEmpty()
-                                                                || traces.getFirst().marker()
-                                                                        != null)
-                                                        && traces.stream()
-                                                                .allMatch(trace ->
-                                                                        trace.epoch() > epoch);
-                                    })
-                                    .exceptionally(
-                                            ClusterInquiry.onFailure(
-                                                    failure -> markers.failures.put(id, failure)));
-                        })
-                .thenApply(_ -> markers);
+                        each -> search.read(each.getKey(), each.getValue()))
+                .thenApply(_ -> search.found);
     }
 
-    /// @param hasAllRecent whether all batches with a timestamp in question have been read
-    private static boolean suffice(
-            List<ProducerTrace> traces, short epoch, long unmarkedUntilMs, boolean hasAllRecent) {
-        boolean lacksRecordsOfMarker =
-                !traces.isEmpty()
-                        && traces.getFirst().marker() != null
-                        && traces.getFirst().epoch() <= epoch + 1;
-        return (hasAllRecent && !lacksRecordsOfMarker)
-                || traces.stream()
-                        .anyMatch(each ->
-                                each.epoch() < epoch
-                                        || (each.epoch() == epoch
-                                                && each.marker() != null
-                                                && each.timestampMs()
-                                                        < unmarkedUntilMs - HangingRules.SKEW_MS));
+    /// The search for the markers of one transaction.
+    private final class MarkerSearch {
+        private final Markers found = new Markers();
+        private final short epoch;
+        private final boolean bumpsEpochs;
+        private final long openUntilMs;
+        // An earlier marker belongs to an earlier transaction.
+        private final long markerMsMin;
+        private final long fromMs;
+
+        MarkerSearch(ActiveProducer producer, HangingRules rules, long nowMs) {
+            this.epoch = producer.epoch();
+            this.bumpsEpochs = rules.bumpsEpochs();
+            this.openUntilMs = rules.openUntilMs(nowMs);
+            this.markerMsMin = rules.unmarkedUntilMs() - HangingRules.SKEW_MS;
+            // The earlier time is safe if the producer's clock is ahead, or the coordinator's
+            // record is from after the loss.
+            long earlierMs = Math.min(openUntilMs, Math.max(0, producer.lastTimestampMs()));
+            this.fromMs = Math.max(0, earlierMs - MARGIN_MS);
+        }
+
+        /// Whether the producer's state in a partition shows that the marker is not there.
+        boolean excludes(ActiveProducer state) {
+            return state.epoch() < epoch
+                    || (state.coordinatorEpoch() < 0 && state.transactionFirstOffset() >= 0);
+        }
+
+        CompletableFuture<Void> read(TopicPartition id, ActiveProducer state) {
+            LogTail<ProducerTrace> tail =
+                    tails.computeIfAbsent(id, _ -> tailOf(id, LogTail.LATEST));
+            return inquiry.offsetAt(id, fromMs)
+                    .thenCompose(offset -> tail.readUntil(traces -> suffice(traces, tail, offset)))
+                    .thenAccept(traces -> {
+                        found.endings.addAll(ProducerTrace.endings(id, traces, epoch, bumpsEpochs));
+                        found.mayBeDeleted |= tail.isCutOff() && mayFollowMarker(traces, state);
+                    })
+                    .exceptionally(ClusterInquiry.onFailure(e -> found.failures.put(id, e)));
+        }
+
+        /// @param fromOffset the first offset with a timestamp in question, or -1 if there is none
+        private boolean suffice(List<ProducerTrace> traces, LogTail<?> tail, long fromOffset) {
+            boolean hasAllRecent = fromOffset < 0 || tail.position() <= fromOffset;
+            boolean lacksRecordsOfMarker =
+                    !traces.isEmpty()
+                            && traces.getFirst().marker() != null
+                            && traces.getFirst().epoch() <= epoch + 1;
+            return (hasAllRecent && !lacksRecordsOfMarker)
+                    || traces.stream().anyMatch(this::isEarlier);
+        }
+
+        private boolean isEarlier(ProducerTrace trace) {
+            return trace.epoch() < epoch
+                    || (trace.epoch() == epoch
+                            && trace.marker() != null
+                            && trace.timestampMs() < markerMsMin);
+        }
+
+        /// Whether the transaction's marker may have preceded all remaining traces.
+        private boolean mayFollowMarker(List<ProducerTrace> traces, ActiveProducer state) {
+            return state.lastTimestampMs() > openUntilMs
+                    && (traces.isEmpty() || traces.getFirst().marker() != null)
+                    && traces.stream().allMatch(each -> each.epoch() > epoch);
+        }
     }
 
     private LogTail<ProducerTrace> tailOf(TopicPartition id, long endOffset) {

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -137,7 +136,7 @@ public final class TransactionVerifier {
                 passGate(starts);
                 return;
             }
-            var toConfirm = new ArrayList<TopicPartition>();
+            var toConfirm = new ArrayList<Partition>();
             var toVerify = new ArrayList<TopicPartition>();
             firstSequences.forEach((partition, sequence) -> {
                 VerificationStart start =
@@ -150,7 +149,7 @@ public final class TransactionVerifier {
                 if (start instanceof VerificationStart.Required) {
                     toVerify.add(partition.topicPartition());
                 } else if (gate.needsConfirmation(partition, transaction)) {
-                    toConfirm.add(partition.topicPartition());
+                    toConfirm.add(partition);
                 }
             });
             if (!toConfirm.isEmpty()) {
@@ -165,8 +164,7 @@ public final class TransactionVerifier {
 
         /// Checks that the coordinator lists the partitions, without adding them. If it does not,
         /// the client must abort, which takes it to the next epoch.
-        private void confirm(
-                List<TopicPartition> partitions, Map<Partition, VerificationStart> starts) {
+        private void confirm(List<Partition> partitions, Map<Partition, VerificationStart> starts) {
             var query =
                     new ClientTransaction(
                             transaction.transactionalId(),
@@ -175,26 +173,23 @@ public final class TransactionVerifier {
                             TransactionSupport.SUPPORTS_ABORTABLE);
             coordinators.submit(
                     query,
-                    partitions,
-                    errors ->
-                            onLoop(() -> {
-                                ErrorCode error =
-                                        partitions.stream()
-                                                .map(errors::get)
-                                                .filter(Objects::nonNull)
-                                                .findFirst()
-                                                .orElse(null);
-                                if (error == null) {
-                                    starts.keySet().stream()
-                                            .filter(each ->
-                                                    partitions.contains(each.topicPartition()))
-                                            .forEach(each -> gate.confirm(each, transaction));
-                                    begin();
-                                } else {
-                                    starts.replaceAll((_, _) -> rejected(error));
-                                    onVerified.accept(starts);
-                                }
-                            }));
+                    partitions.stream().map(Partition::topicPartition).toList(),
+                    errors -> onLoop(() -> onConfirmation(partitions, starts, errors)));
+        }
+
+        private void onConfirmation(
+                List<Partition> partitions,
+                Map<Partition, VerificationStart> starts,
+                Map<TopicPartition, ErrorCode> errors) {
+            for (Partition partition : partitions) {
+                if (errors.get(partition.topicPartition()) instanceof ErrorCode error) {
+                    starts.replaceAll((_, _) -> rejected(error));
+                    onVerified.accept(starts);
+                    return;
+                }
+            }
+            partitions.forEach(each -> gate.confirm(each, transaction));
+            begin();
         }
 
         /// Completes the verification once no partition has another transaction of the producer
