@@ -8,10 +8,11 @@ import dev.odradek.sim.SimDisk;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
-import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.message.AddPartitionsToTxnRequest;
 import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DeleteTopicsRequest;
 import dev.odradek.wire.message.EndTxnRequest;
 import dev.odradek.wire.message.EndTxnResponse;
 import dev.odradek.wire.message.InitProducerIdResponse;
@@ -19,9 +20,12 @@ import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
+import dev.odradek.wire.message.UnregisterBrokerRequest;
+import dev.odradek.wire.message.WriteTxnMarkersRequest;
 import dev.odradek.wire.record.ControlRecords;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -30,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -213,12 +218,146 @@ class InterruptedTransactionsTest extends SettingsFixture {
         assertThat(outcomes(TOPIC)).isEqualTo("commit open");
     }
 
+    @Test
+    void expiredProducerStateIsNotALostMarker() {
+        Application application = begin(false, 1, "producer.id.expiration.check.interval.ms=1000");
+        long firstMs = wallMs();
+        application.timestamps = () -> firstMs;
+        application.write(TOPIC).end(false);
+        skip(25 * HOUR_MS);
+        await(() -> log().activeProducers().isEmpty());
+        application.write(TOPIC);
+        restartCleanly();
+
+        application.end(true);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("abort commit");
+    }
+
+    @Test
+    void markerInADeletedTopicIsNotALostMarker() {
+        Application application = begin(false, 1).write(TOPIC).end(true);
+        call(
+                1,
+                Apis.DELETE_TOPICS,
+                5,
+                new DeleteTopicsRequest().topicNames(List.of(TOPIC)).timeoutMs(10_000));
+        createTopic(TOPIC, 1, 1);
+        application.sequences.clear();
+        application.write(TOPIC);
+        restartCleanly();
+
+        application.end(false);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("abort");
+    }
+
+    @Test
+    void compactedMarkerIsNotALostMarker() {
+        Application application =
+                begin(
+                        false,
+                        1,
+                        "topic:cleanup.policy=compact topic:delete.retention.ms=0 topic:segment.ms=100 topic:min.cleanable.dirty.ratio=0 log.cleaner.backoff.ms=100");
+        application.write(TOPIC).end(true);
+        application.add(TOPIC);
+        application.end(false);
+        msUntil(() -> {
+            write(1, 1);
+            return !read(TOPIC, InterruptedTransactionsTest::kindOf).contains("abort");
+        });
+        application.write(TOPIC);
+        restartCleanly();
+
+        application.end(true);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("commit commit");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void epochDoesNotIdentifyATransactionThatEndsWithoutABump(int brokers) {
+        begin(true, brokers).write(TOPIC).end(true, false).write(TOPIC);
+        restartCleanly();
+
+        new Application(true).write(TOPIC);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("commit abort open");
+    }
+
+    @Test
+    void failoverToTheLastBrokerIsNotARestart() {
+        launch(setup(1, 2, ""));
+        node(2).machine.kill();
+        run(30_000);
+        var application = new Application(false);
+        node(2).start();
+        await(node(2)::isServing);
+        createTopic(TOPIC, 1, 2, 1);
+        application.timestamps = () -> 1;
+        application.write(TOPIC);
+        node(2).machine.kill();
+        call(1, Apis.UNREGISTER_BROKER, new UnregisterBrokerRequest().brokerId(2));
+        run(1_000);
+
+        application.write(TOPIC).end(true);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("commit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, abort", "true, open"})
+    void onlyAnAbortMaySkipAnEpochWithoutACheck(boolean commit, String outcome) {
+        Application application = begin(true, 3).write(TOPIC);
+        node(partition(STATE).leader()).machine.kill();
+        WriteTxnMarkersRequest request =
+                HangingTransactions.abortRequest(
+                        new TopicPartition(TOPIC, 0), log().activeProducers().getFirst());
+        request.markers()
+                .getFirst()
+                .producerEpoch((short) (application.epoch + 2))
+                .transactionResult(commit);
+
+        call(1, Apis.WRITE_TXN_MARKERS, request);
+        assertThat(outcomes(TOPIC)).isEqualTo("open");
+        run(30_000);
+        call(1, Apis.WRITE_TXN_MARKERS, request);
+
+        assertThat(outcomes(TOPIC)).isEqualTo(outcome);
+    }
+
+    @Test
+    void doesNotSearchAPartitionWhoseLastMarkerIsOlder() {
+        Application application = begin(false, 1).write(TOPIC).end(true);
+        run(2_000);
+        application.write(OTHER).end(true).write(OTHER);
+        restartCleanly();
+        long sinceMs = nowMs();
+
+        application.write(OTHER);
+
+        assertThat(received(Apis.LIST_OFFSETS, sinceMs))
+                .extracting(each -> each.request().topics().getFirst().name())
+                .contains(STATE)
+                .doesNotContain(TOPIC);
+    }
+
+    private void restartCleanly() {
+        restart(1);
+        run(5_000);
+    }
+
     private Application begin(boolean bumps, int brokers) {
+        return begin(bumps, brokers, "");
+    }
+
+    private Application begin(boolean bumps, int brokers, String settings) {
         launch(
                 setup(
                         1,
                         brokers,
-                        "offsets.topic.num.partitions=1 odradek.flush.window.ms=0 transaction.abort.timed.out.transaction.cleanup.interval.ms=600000"));
+                        "offsets.topic.num.partitions=1 odradek.flush.window.ms=0 transaction.abort.timed.out.transaction.cleanup.interval.ms=600000 "
+                                + settings));
         int coordinator = coordinator(CoordinatorType.TRANSACTION);
         coordinator(CoordinatorType.GROUP);
         createTopic(TOPIC, 1, 1);
@@ -296,6 +435,7 @@ class InterruptedTransactionsTest extends SettingsFixture {
         private final long id;
         private final Map<String, Integer> sequences = new TreeMap<>();
         private short epoch;
+        private LongSupplier timestamps = InterruptedTransactionsTest.this::wallMs;
 
         Application(boolean bumps) {
             InitProducerIdResponse response = initProducer(600_000);
@@ -350,9 +490,8 @@ class InterruptedTransactionsTest extends SettingsFixture {
                         .getFirst()
                         .errorCode();
             }
-            ProduceRequest request =
-                    new ClientBatch(GROUP, id, epoch, sequences.getOrDefault(topic, 0), 0, 1)
-                            .request(new TopicPartition(topic, 0), Uuid.ZERO, wallMs());
+            ProduceRequest request = produceRequest(0, nextBatch(topic)).transactionalId(GROUP);
+            request.topicData().getFirst().name(topic);
             return call(leader, Apis.PRODUCE, bumps ? 12 : 9, request)
                     .responses()
                     .getFirst()
@@ -361,7 +500,22 @@ class InterruptedTransactionsTest extends SettingsFixture {
                     .errorCode();
         }
 
+        private ByteBuf nextBatch(String topic) {
+            int sequence = sequences.getOrDefault(topic, 0);
+            byte[] key = {(byte) sequence};
+            return batch(
+                    Codec.NONE,
+                    records ->
+                            records.producer(id, epoch, sequence)
+                                    .transactional(true)
+                                    .append(timestamps.getAsLong(), key, key));
+        }
+
         Application end(boolean commit) {
+            return end(commit, bumps);
+        }
+
+        Application end(boolean commit, boolean withBump) {
             var request =
                     new EndTxnRequest()
                             .transactionalId(GROUP)
@@ -369,9 +523,9 @@ class InterruptedTransactionsTest extends SettingsFixture {
                             .producerEpoch(epoch)
                             .committed(commit);
             EndTxnResponse response =
-                    call(partition(STATE).leader(), Apis.END_TXN, bumps ? 5 : 3, request);
+                    call(partition(STATE).leader(), Apis.END_TXN, withBump ? 5 : 3, request);
             assertError(response.errorCode(), ErrorCode.NONE);
-            if (bumps) {
+            if (withBump) {
                 epoch = response.producerEpoch();
                 sequences.clear();
             }

@@ -62,8 +62,10 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
             return additions.stream().filter(each -> each.listed.contains(partition)).findFirst();
         }
 
+        /// A client that writes with version 2 keeps its epoch if it sends an older EndTxn.
         boolean bumpsEpochs() {
-            return additions.stream().anyMatch(Change::bumpsEpochs);
+            return additions.stream().anyMatch(Change::bumpsEpochs)
+                    && (decision == null || decision.epoch != additions.getFirst().epoch);
         }
 
         /// Whether one coordinator has begun and decided it, so that no record between is lost.

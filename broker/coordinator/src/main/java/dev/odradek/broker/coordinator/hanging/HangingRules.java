@@ -48,12 +48,14 @@ final class HangingRules {
     ///
     /// @param previous the marker before it, if that has the same producer epoch
     /// @param isPreviousUnknown whether such a marker may be deleted, or too far back
+    /// @param expiredUntilMs the partition may have forgotten a producer that was idle since then
     /// @param restartMs the wall-clock time of a later start of this broker, or `Long.MAX_VALUE`
     record Subject(
             TopicPartition partition,
             ActiveProducer producer,
             @Nullable ProducerTrace previous,
             boolean isPreviousUnknown,
+            long expiredUntilMs,
             long restartMs) {
         /// Returns the time of the previous marker, or 0.
         long sinceMs() {
@@ -103,9 +105,26 @@ final class HangingRules {
                 attempt.decision() instanceof Change decision ? decision.timeMs() : Long.MAX_VALUE;
         return reachesBack()
                 && !subject.isPreviousUnknown
+                && !mayHaveForgottenMarkerOf(attempt, decidedMs)
                 && decidedMs > sinceMs
                 && (attempt.additions().getFirst().timeMs() >= sinceMs
                         || (attempt.isUninterrupted() && decidedMs > sinceMs + SKEW_MS));
+    }
+
+    /// Whether an attempt may have had its marker although the partition knows none. A partition
+    /// forgets a producer that expires, and a recreated topic has the name of the deleted one.
+    private boolean mayHaveForgottenMarkerOf(Attempt attempt, long decidedMs) {
+        if (subject.producer.coordinatorEpoch() >= 0 || history.isInProgress(attempt)) {
+            return false;
+        }
+        long writtenMs = subject.producer.lastTimestampMs();
+        boolean isFromOtherTime =
+                writtenMs > decidedMs || writtenMs + SKEW_MS < attempt.idleSinceMs();
+        boolean mayHaveExpired = decidedMs <= subject.expiredUntilMs;
+        boolean isOnlyCandidate = attempts.stream().filter(this::mayBeOwn).count() == 1;
+        return isOnlyCandidate
+                ? mayHaveExpired && isFromOtherTime
+                : mayHaveExpired || isFromOtherTime;
     }
 
     private boolean reachesBack() {
@@ -143,7 +162,7 @@ final class HangingRules {
     }
 
     private boolean isOverrulable() {
-        if (own != null && own.bumpsEpochs()) {
+        if (own != null && own.bumpsEpochs() && attempts.size() == 1) {
             return true;
         }
         boolean isFirstInEpoch = isIdentified && subject.previous == null && attempts.size() == 1;

@@ -83,6 +83,7 @@ public final class HangingTransactionMonitor {
     private final long intervalMs;
     private final long timeoutMsMax;
     private Map<TopicPartition, Stall> stalls = Map.of();
+    private boolean isRequestQueued;
 
     /// Checks run one after another, so that two never end the same transaction.
     private CompletableFuture<Void> lastCheck = CompletableFuture.allOf();
@@ -122,7 +123,7 @@ public final class HangingTransactionMonitor {
     }
 
     public void start() {
-        Runnable wake = () -> inquiry.queue().tryExecute(() -> enqueue(this::checkRequested));
+        Runnable wake = () -> inquiry.queue().tryExecute(this::enqueueRequested);
         holds.onRequest(wake);
         if (!holds.requested().isEmpty()) {
             wake.run();
@@ -130,7 +131,16 @@ public final class HangingTransactionMonitor {
         scheduleCheck();
     }
 
+    /// One check serves all requests that arrive before it begins.
+    private void enqueueRequested() {
+        if (!isRequestQueued) {
+            isRequestQueued = true;
+            enqueue(this::checkRequested);
+        }
+    }
+
     private void scheduleCheck() {
+        holds.observeBrokers();
         inquiry.queue().schedule(intervalMs, () -> enqueue(this::checkStalls));
     }
 
@@ -168,6 +178,7 @@ public final class HangingTransactionMonitor {
     }
 
     private CompletableFuture<Void> checkRequested() {
+        isRequestQueued = false;
         List<OpenTransaction> requested = holds.requested();
         return resolve(requested)
                 .thenAccept(result -> {

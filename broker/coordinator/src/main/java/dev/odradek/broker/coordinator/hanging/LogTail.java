@@ -34,6 +34,7 @@ final class LogTail<T> {
     private long position;
     private long windowOffsets = WINDOW_OFFSETS_MIN;
     private long bytes;
+    private boolean isCompacted;
 
     /// @param extract adds the entries of a batch to those of the preceding batches in its window
     LogTail(
@@ -64,6 +65,11 @@ final class LogTail<T> {
 
     long position() {
         return position;
+    }
+
+    /// Whether compaction has removed or emptied a batch in the range that was read.
+    boolean isCompacted() {
+        return isCompacted;
     }
 
     /// Whether the read has ended at deleted records.
@@ -100,6 +106,9 @@ final class LogTail<T> {
                     var scanner = new BatchScanner().over(records);
                     while (next < position && scanner.next()) {
                         RecordBatchView batch = scanner.batch();
+                        isCompacted |=
+                                batch.magic() == BatchLayout.MAGIC
+                                        && (batch.baseOffset() > next || batch.recordCount() == 0);
                         next = batch.nextOffset();
                         if (batch.magic() == BatchLayout.MAGIC
                                 && next > offset

@@ -49,9 +49,8 @@ final class ProducerEvidence {
     }
 
     /// Finds the marker that precedes a transaction in its own partition.
-    ///
-    /// @param startMs the wall-clock time at which this broker has started
-    CompletableFuture<Subject> subjectOf(OpenTransaction open, long startMs) {
+    CompletableFuture<Subject> subjectOf(OpenTransaction open, Resolution.Limits limits) {
+        long startMs = limits.startMs();
         ActiveProducer producer = open.producer();
         TopicPartition id = open.partition().topicPartition();
         boolean precedesStart =
@@ -73,7 +72,8 @@ final class ProducerEvidence {
                             id,
                             producer,
                             previous,
-                            isUnknown,
+                            isUnknown || tail.isCompacted(),
+                            limits.nowMs() - limits.expirationMs(),
                             precedesStart && (last == null || last.timestampMs() < startMs)
                                     ? startMs
                                     : Long.MAX_VALUE);
@@ -144,8 +144,11 @@ final class ProducerEvidence {
 
         /// Whether the producer's state in a partition shows that the marker is not there.
         boolean excludes(ActiveProducer state) {
-            return state.epoch() < epoch
-                    || (state.coordinatorEpoch() < 0 && state.transactionFirstOffset() >= 0);
+            boolean isOpen = state.transactionFirstOffset() >= 0;
+            boolean hasMarker = state.coordinatorEpoch() >= 0;
+            boolean endedEarlier =
+                    hasMarker && state.epoch() == epoch && state.lastTimestampMs() < markerMsMin;
+            return state.epoch() < epoch || (isOpen ? !hasMarker : endedEarlier);
         }
 
         CompletableFuture<Void> read(TopicPartition id, ActiveProducer state) {

@@ -66,6 +66,7 @@ final class Resolution {
     private final Limits limits;
     private final List<OpenTransaction> transactions;
     private final Map<Long, ProducerEvidence> evidence = new HashMap<>();
+    private final Map<Long, Set<TopicPartition>> partitions = new HashMap<>();
     private final List<Undecided> undecided = new ArrayList<>();
     private final Set<Long> fencedProducers = new HashSet<>();
     private final Result result = new Result();
@@ -84,6 +85,7 @@ final class Resolution {
         this.markers = markers;
         this.limits = limits;
         this.transactions = transactions;
+        transactions.forEach(each -> partitionsOf(each).add(each.partition().topicPartition()));
     }
 
     /// @return fails only for a bug
@@ -124,14 +126,9 @@ final class Resolution {
         if (isRunning && !holds.isAwaited(open.partition(), open.producer().producerId())) {
             return CompletableFuture.allOf();
         }
-        Set<TopicPartition> checked =
-                transactions.stream()
-                        .filter(each ->
-                                each.producer().producerId() == open.producer().producerId())
-                        .map(each -> each.partition().topicPartition())
-                        .collect(Collectors.toSet());
+        Set<TopicPartition> checked = partitionsOf(open);
         ProducerEvidence logs = evidenceOf(open);
-        return logs.subjectOf(open, limits.startMs())
+        return logs.subjectOf(open, limits)
                 .thenCompose(subject ->
                         logs.historyOf(subject, view, checked)
                                 .thenAccept(history -> {
@@ -271,6 +268,11 @@ final class Resolution {
 
     private @Nullable CoordinatorView viewOf(OpenTransaction open) {
         return coordinators.views().get(open.producer().producerId());
+    }
+
+    /// Returns the partitions in which the same producer is being checked.
+    private Set<TopicPartition> partitionsOf(OpenTransaction open) {
+        return partitions.computeIfAbsent(open.producer().producerId(), _ -> new HashSet<>());
     }
 
     private ProducerEvidence evidenceOf(OpenTransaction open) {

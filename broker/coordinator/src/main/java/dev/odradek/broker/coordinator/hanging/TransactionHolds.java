@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// | arrival | waits |
 /// | --- | --- |
 /// | records of a later epoch, or a marker that skips an epoch | until the transaction has ended |
+/// | an abort that skips just one, as from Kafka 4.0.0 (KAFKA-19367) | for one check |
 /// | a marker of the next epoch, except a commit of transaction version 2 | for one check |
 /// | records or a marker of the same epoch without epoch bumps, on a single broker | for one check |
 ///
@@ -64,6 +65,7 @@ public final class TransactionHolds implements TransactionGate {
     private final Clock clock;
     private final Supplier<ClusterImage> image;
     private volatile Runnable onRequest = () -> {};
+    private volatile boolean hasSeenOtherBrokers;
 
     @GuardedBy("this")
     private final Map<Key, Hold> holds = new LinkedHashMap<>();
@@ -80,7 +82,15 @@ public final class TransactionHolds implements TransactionGate {
 
     /// Whether markers and coordinator records take their timestamps from the same clock.
     boolean hasOneClock() {
-        return image.get().brokers().size() == 1;
+        observeBrokers();
+        return !hasSeenOtherBrokers;
+    }
+
+    /// Notes whether there are other brokers, whose transactions outlast their registration.
+    void observeBrokers() {
+        if (image.get().brokers().size() > 1) {
+            hasSeenOtherBrokers = true;
+        }
     }
 
     @Override
@@ -111,20 +121,20 @@ public final class TransactionHolds implements TransactionGate {
         }
         short epoch = writer.producerEpoch();
         if (epoch > open.epoch()) {
-            return delays(partition, open, Integer.MAX_VALUE);
+            return delays(partition, open, Integer.MAX_VALUE, true);
         }
         return epoch == open.epoch()
                 && !writer.brokerAddsPartitions()
                 && isInherited(partition, open)
                 && hasOneClock()
-                && delays(partition, open, epoch);
+                && delays(partition, open, epoch, false);
     }
 
     @Override
     public Admission admit(Partition partition, TransactionEnd end) {
         if (!(openIn(partition, end.producerId()) instanceof ActiveProducer open)
                 || !isSuspect(partition, open, end)
-                || !delays(partition, open, end.producerEpoch())) {
+                || !delays(partition, open, end.producerEpoch(), isOfLaterTransaction(end, open))) {
             return Admission.WRITE;
         }
         synchronized (this) {
@@ -132,6 +142,10 @@ public final class TransactionHolds implements TransactionGate {
                     ? Admission.SKIP
                     : Admission.WAIT;
         }
+    }
+
+    private static boolean isOfLaterTransaction(TransactionEnd end, ActiveProducer open) {
+        return end.producerEpoch() - open.epoch() > (end.marker().committed() ? 1 : 2);
     }
 
     private boolean isSuspect(Partition partition, ActiveProducer open, TransactionEnd end) {
@@ -153,14 +167,15 @@ public final class TransactionHolds implements TransactionGate {
     /// Whether an arrival must wait. If so, requests a check.
     ///
     /// @param epoch the producer epoch that a check must have admitted
-    private boolean delays(Partition partition, ActiveProducer open, int epoch) {
+    /// @param isLater whether the arrival certainly belongs to a later transaction
+    private boolean delays(Partition partition, ActiveProducer open, int epoch, boolean isLater) {
         long nowMs = clock.monotonicMs();
         synchronized (this) {
             Hold hold = holdOf(partition, open);
             if (epoch <= hold.admittedEpoch) {
                 return false;
             }
-            hold.isHanging |= epoch > open.epoch() + 1;
+            hold.isHanging |= isLater;
             if (hold.waitingSinceMs == NOT_WAITING) {
                 hold.waitingSinceMs = nowMs;
             }

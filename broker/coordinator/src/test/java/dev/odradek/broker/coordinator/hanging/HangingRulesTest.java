@@ -101,7 +101,8 @@ class HangingRulesTest {
     private Verdict decide(boolean hasOneClock) {
         var previous = new ProducerTrace(EPOCH, new EndTxnMarker(true, 0), 100);
         var subject =
-                new Subject(ORDERS, new ActiveProducer(7, EPOCH, 0, 0, 0, 9), previous, false, 400);
+                new Subject(
+                        ORDERS, new ActiveProducer(7, EPOCH, 0, 0, 0, 9), previous, false, 0, 400);
         var rules = new HangingRules(subject, new CoordinatorHistory(changes, 1), hasOneClock);
         return Optional.ofNullable(rules.byCoordinator())
                 .or(() -> Optional.ofNullable(rules.byMarkers(endings, Set.of())))
