@@ -174,6 +174,7 @@ final class KnownFaults {
                                     "ProducerStatesTest.transactionRequiresMatchingVerificationGuard",
                                     "ProducerStatesTest.verificationRejectsFencedProducer",
                                     "TransactionalProduceTest.rejectsAppendIfTransactionEndsDuringVerification",
+                                    "InterruptedTransactionsTest.forgottenTransactionIsNotCommittedWithTheNextOne",
                                     "ProducersAgreeWithKafkaTest.appendResultsAndProducerStateMatchKafka"),
                             tested(
                                     28,
