@@ -227,7 +227,7 @@ class InterruptedTransactionsTest extends SettingsFixture {
         skip(25 * HOUR_MS);
         await(() -> log().activeProducers().isEmpty());
         application.write(TOPIC);
-        restartCleanly();
+        cutPower();
 
         application.end(true);
 
@@ -245,7 +245,7 @@ class InterruptedTransactionsTest extends SettingsFixture {
         createTopic(TOPIC, 1, 1);
         application.sequences.clear();
         application.write(TOPIC);
-        restartCleanly();
+        cutPower();
 
         application.end(false);
 
@@ -267,7 +267,7 @@ class InterruptedTransactionsTest extends SettingsFixture {
             return !read(TOPIC, InterruptedTransactionsTest::kindOf).contains("abort");
         });
         application.write(TOPIC);
-        restartCleanly();
+        cutPower();
 
         application.end(true);
 
@@ -278,7 +278,7 @@ class InterruptedTransactionsTest extends SettingsFixture {
     @ValueSource(ints = {1, 3})
     void epochDoesNotIdentifyATransactionThatEndsWithoutABump(int brokers) {
         begin(true, brokers).write(TOPIC).end(true, false).write(TOPIC);
-        restartCleanly();
+        cutPower();
 
         new Application(true).write(TOPIC);
 
@@ -331,7 +331,7 @@ class InterruptedTransactionsTest extends SettingsFixture {
         Application application = begin(false, 1).write(TOPIC).end(true);
         run(2_000);
         application.write(OTHER).end(true).write(OTHER);
-        restartCleanly();
+        cutPower();
         long sinceMs = nowMs();
 
         application.write(OTHER);
@@ -342,9 +342,17 @@ class InterruptedTransactionsTest extends SettingsFixture {
                 .doesNotContain(TOPIC);
     }
 
-    private void restartCleanly() {
+    @Test
+    void singleBrokerChecksNothingAfterACleanRestart() {
+        Application application = begin(false, 1).write(TOPIC).end(false).write(TOPIC);
         restart(1);
         run(5_000);
+        long sinceMs = nowMs();
+
+        application.write(TOPIC).end(true);
+
+        assertThat(received(Apis.LIST_OFFSETS, sinceMs)).isEmpty();
+        assertThat(outcomes(TOPIC)).isEqualTo("abort commit");
     }
 
     private Application begin(boolean bumps, int brokers) {

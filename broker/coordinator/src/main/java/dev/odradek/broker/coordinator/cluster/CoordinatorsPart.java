@@ -120,7 +120,9 @@ public final class CoordinatorsPart implements NodePart {
         this.groups = openGroups(policies);
 
         this.producerIds = openProducerIds(membership);
-        this.holds = new TransactionHolds(node.clock(), node::image);
+        this.holds =
+                new TransactionHolds(
+                        node.clock(), node::image, replication.logs().previousBrokerEpoch() < 0);
         this.markers = new MarkerAppender(lookup, groups, holds, node.clock());
         var client = BrokerClient.of(node, ChannelNames.TRANSACTION_MARKERS, requestTimeoutMs);
         var markerSender = new MarkerSender(node.nodeId(), client, node.peers(), markers);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Without them, the transaction is the first one with this partition that began after the
 /// partition's previous marker. That compares clocks, so it overrules a transaction in progress
-/// only if there is just one clock.
+/// only if [TransactionHolds#usesTimestamps] allows it.
 final class HangingRules {
     /// The assumed bound of the difference between the clocks of brokers.
     static final long SKEW_MS = 1_000;
@@ -72,11 +72,11 @@ final class HangingRules {
     private final @Nullable Attempt own;
     private final boolean isIdentified;
 
-    HangingRules(Subject subject, CoordinatorHistory history, boolean hasOneClock) {
+    HangingRules(Subject subject, CoordinatorHistory history, boolean usesTimestamps) {
         this.subject = subject;
         this.history = history;
         this.epoch = subject.producer.epoch();
-        this.trustsClock = hasOneClock && history.isInTimeOrder();
+        this.trustsClock = usesTimestamps && history.isInTimeOrder();
         this.attempts = history.attemptsIn(epoch);
         this.own = attempts.stream().filter(this::mayBeOwn).findFirst().orElse(null);
         this.isIdentified = own != null && (own.bumpsEpochs() || followsPreviousMarker(own));

@@ -133,7 +133,8 @@ final class Resolution {
                         logs.historyOf(subject, view, checked)
                                 .thenAccept(history -> {
                                     var rules =
-                                            new HangingRules(subject, history, holds.hasOneClock());
+                                            new HangingRules(
+                                                    subject, history, holds.usesTimestamps());
                                     if (rules.byCoordinator() instanceof Verdict verdict) {
                                         apply(open, verdict);
                                     } else {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// | records of a later epoch, or a marker that skips an epoch | until the transaction has ended |
 /// | an abort that skips just one, as from Kafka 4.0.0 (KAFKA-19367) | for one check |
 /// | a marker of the next epoch, except a commit of transaction version 2 | for one check |
-/// | records or a marker of the same epoch without epoch bumps, on a single broker | for one check |
+/// | records or a marker of the same epoch without epoch bumps, if [#usesTimestamps] | for one check |
 ///
 /// The last two are normal, so they wait only if the transaction began under an earlier leader.
 @OwnedBy("any thread")
@@ -64,13 +64,16 @@ public final class TransactionHolds implements TransactionGate {
 
     private final Clock clock;
     private final Supplier<ClusterImage> image;
+    private final boolean mayHaveLostRecords;
     private volatile Runnable onRequest = () -> {};
     private volatile boolean hasSeenOtherBrokers;
 
     @GuardedBy("this")
     private final Map<Key, Hold> holds = new LinkedHashMap<>();
 
-    public TransactionHolds(Clock clock, Supplier<ClusterImage> image) {
+    /// @param mayHaveLostRecords false if this broker has started with all that it had written
+    public TransactionHolds(Clock clock, Supplier<ClusterImage> image, boolean mayHaveLostRecords) {
+        this.mayHaveLostRecords = mayHaveLostRecords;
         this.clock = clock;
         this.image = image;
     }
@@ -80,10 +83,11 @@ public final class TransactionHolds implements TransactionGate {
         onRequest = action;
     }
 
-    /// Whether markers and coordinator records take their timestamps from the same clock.
-    boolean hasOneClock() {
+    /// Whether timestamps may overrule the coordinator. Markers and coordinator records must take
+    /// them from the same clock. Even that clock can step, so a loss must be possible too.
+    boolean usesTimestamps() {
         observeBrokers();
-        return !hasSeenOtherBrokers;
+        return mayHaveLostRecords && !hasSeenOtherBrokers;
     }
 
     /// Notes whether there are other brokers, whose transactions outlast their registration.
@@ -126,7 +130,7 @@ public final class TransactionHolds implements TransactionGate {
         return epoch == open.epoch()
                 && !writer.brokerAddsPartitions()
                 && isInherited(partition, open)
-                && hasOneClock()
+                && usesTimestamps()
                 && delays(partition, open, epoch, false);
     }
 
@@ -156,7 +160,7 @@ public final class TransactionHolds implements TransactionGate {
             case 0 ->
                     !bumpsEpochs
                             && isInherited(partition, open)
-                            && hasOneClock()
+                            && usesTimestamps()
                             && end.marker().coordinatorEpoch()
                                     > Math.max(0, open.coordinatorEpoch());
             case 1 -> !(bumpsEpochs && end.marker().committed()) && isInherited(partition, open);

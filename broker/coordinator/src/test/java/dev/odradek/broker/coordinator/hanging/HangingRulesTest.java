@@ -98,12 +98,12 @@ class HangingRulesTest {
         changes.add(new Change(epoch, state, listed, false, timeMs, coordinatorEpoch));
     }
 
-    private Verdict decide(boolean hasOneClock) {
+    private Verdict decide(boolean usesTimestamps) {
         var previous = new ProducerTrace(EPOCH, new EndTxnMarker(true, 0), 100);
         var subject =
                 new Subject(
                         ORDERS, new ActiveProducer(7, EPOCH, 0, 0, 0, 9), previous, false, 0, 400);
-        var rules = new HangingRules(subject, new CoordinatorHistory(changes, 1), hasOneClock);
+        var rules = new HangingRules(subject, new CoordinatorHistory(changes, 1), usesTimestamps);
         return Optional.ofNullable(rules.byCoordinator())
                 .or(() -> Optional.ofNullable(rules.byMarkers(endings, Set.of())))
                 .orElseGet(() -> rules.withoutMarker(endings, mayLackMarkers, 1_000));
