@@ -120,6 +120,11 @@ public enum Exemption {
             "A sequence error or a gap in the log after a producer's batch that was damaged on the leader that responded, or for the retry of that batch",
             "A leader whose recovery has skipped that batch lacks its sequence until the repair, as damage.md states"),
 
+    RETRIED_BATCH_OUTRUN(
+            "SequencesGapless",
+            "A sequence error for a retried batch after the producer has sent ten later ones",
+            "Each failed attempt lets up to four more batches pass, so no number of remembered batches suffices. Kafka remembers five"),
+
     RETRIED_BATCH_CLEANED(
             "SequencesGapless",
             "A sequence error for a retried batch of a compacted log that later batches have followed",

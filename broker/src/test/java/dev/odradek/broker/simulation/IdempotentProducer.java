@@ -30,6 +30,7 @@ final class IdempotentProducer {
     static final NamedInvariant SEQUENCES_GAPLESS = NamedInvariant.of("SequencesGapless");
 
     private static final int MAX_IN_FLIGHT = 5;
+    private static final int BATCHES_REMEMBERED = 10;
     private static final int MAX_BUFFERED = 50;
 
     private final int number;
@@ -224,6 +225,16 @@ final class IdempotentProducer {
                                     .anyMatch(later -> later.tried));
         }
 
+        private boolean isOutrun(Batch batch) {
+            long acknowledged = baseOffsets.tailMap(batch.firstNumber, false).size();
+            long pending =
+                    unfinished.tailMap(batch.sequence, false).values().stream()
+                            .filter(later -> later.tried)
+                            .count();
+            return Exemption.RETRIED_BATCH_OUTRUN.appliesIf(
+                    batch.mayBeAppended && acknowledged + pending >= BATCHES_REMEMBERED);
+        }
+
         private void drainLater() {
             client.loop().schedule(ClusterClient.BACKOFF_MS, this::drain);
         }
@@ -296,6 +307,7 @@ final class IdempotentProducer {
                             !isGap
                                     || mayLackPredecessor(batch)
                                     || mayBeCleanedAway(batch)
+                                    || isOutrun(batch)
                                     || followsDamage(batch),
                             SEQUENCES_GAPLESS,
                             "%s returned to producer %d the error %s for sequence %d, although"
