@@ -13,6 +13,7 @@ import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.PrivateTag;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -89,14 +90,22 @@ public final class HandoverPart implements NodePart, HeartbeatExtension {
         node.lifecycleQueue()
                 .execute(() -> {
                     replication.partitions().prepareShutdown();
-                    awaitReady(List.copyOf(replication.partitions().all()), deadlineMs, prepared);
+                    awaitReady(List.of(), deadlineMs, prepared);
                 });
         return prepared;
     }
 
+    private static List<Partition> unready(Collection<Partition> partitions) {
+        return partitions.stream().filter(each -> !each.isReadyForHandover()).toList();
+    }
+
+    /// Polls the partitions that were not ready, and then checks all again. This broker may
+    /// meanwhile have replaced a failed leader, whose last records the other followers lack.
     private void awaitReady(
-            List<Partition> partitions, long deadlineMs, CompletableFuture<Void> prepared) {
-        var waiting = partitions.stream().filter(each -> !each.isReadyForHandover()).toList();
+            List<Partition> polled, long deadlineMs, CompletableFuture<Void> prepared) {
+        List<Partition> remaining = unready(polled);
+        List<Partition> waiting =
+                remaining.isEmpty() ? unready(replication.partitions().all()) : remaining;
         if (waiting.isEmpty()) {
             prepared.complete(null);
         } else if (node.clock().monotonicMs() < deadlineMs) {
