@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
 final class EarlierEpochs implements BatchVisitor {
 
     private final long untilOffset;
+    private final boolean skipsOldFormats;
     private LeaderEpochs found = LeaderEpochs.EMPTY;
     // The epoch that the previous batch starts, unless the next batch contradicts it.
     private @Nullable EpochEntry unconfirmed;
     private boolean isDone;
 
-    private EarlierEpochs(long untilOffset) {
+    private EarlierEpochs(long untilOffset, boolean skipsOldFormats) {
+        this.skipsOldFormats = skipsOldFormats;
         this.untilOffset = untilOffset;
     }
 
@@ -40,19 +42,28 @@ final class EarlierEpochs implements BatchVisitor {
         if (knownFrom <= startOffset) {
             return known;
         }
-        var earlier = new EarlierEpochs(knownFrom);
-        for (int i = 0; i < segments.size() && !earlier.isDone; i++) {
+        return new EarlierEpochs(knownFrom, false).scan(startOffset, segments).followedBy(known);
+    }
+
+    /// Returns the epochs of the batches below `untilOffset`, even after messages in old formats.
+    static LeaderEpochs read(long fromOffset, long untilOffset, List<Segment> segments)
+            throws IOException {
+        return new EarlierEpochs(untilOffset, true).scan(fromOffset, segments);
+    }
+
+    private LeaderEpochs scan(long fromOffset, List<Segment> segments) throws IOException {
+        for (int i = 0; i < segments.size() && !isDone; i++) {
             Segment segment = segments.get(i);
             long nextBaseOffset =
                     i + 1 < segments.size()
                             ? segments.get(i + 1).baseOffset()
                             : SegmentExtent.UNKNOWN_END;
-            if (nextBaseOffset > startOffset && segment.baseOffset() < knownFrom) {
-                new BatchInspection(SegmentExtent.of(segment, nextBaseOffset), earlier)
+            if (nextBaseOffset > fromOffset && segment.baseOffset() < untilOffset) {
+                new BatchInspection(SegmentExtent.of(segment, nextBaseOffset), this)
                         .finish(segment, BatchFileScan.SCAN_CHUNK_BYTES);
             }
         }
-        return earlier.withUnconfirmed().followedBy(known);
+        return withUnconfirmed();
     }
 
     @Override
@@ -71,7 +82,10 @@ final class EarlierEpochs implements BatchVisitor {
         // Old message formats have no epochs, and would be read in vain after every crash.
         isDone =
                 batch.baseOffset() >= untilOffset
-                        || (epoch < 0 && found.isEmpty() && unconfirmed == null);
+                        || (epoch < 0
+                                && !skipsOldFormats
+                                && found.isEmpty()
+                                && unconfirmed == null);
         if (!isDone && epoch >= 0) {
             onEpoch(epoch, batch.baseOffset());
         }

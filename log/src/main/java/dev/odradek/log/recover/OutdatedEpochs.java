@@ -66,8 +66,7 @@ record OutdatedEpochs(LeaderEpochs checkpoint, List<Segment> segments) {
                 break;
             }
         }
-        LeaderEpochs read =
-                EarlierEpochs.extend(LeaderEpochs.EMPTY, fromOffset, untilOffset, segments);
+        LeaderEpochs read = EarlierEpochs.read(fromOffset, untilOffset, segments);
         if (read.earliest() instanceof EpochEntry first
                 && checkpoint.epochForOffset(first.startOffset()) == first.epoch()) {
             confirmed = checkpoint.truncateFromEnd(first.startOffset() + 1);
