@@ -127,7 +127,8 @@ final class TieredRetention {
 
     private int deleteCopied() throws IOException {
         int copied = state.segments.floor(state.lastTieredOffset() + 1);
-        int count = copied <= 0 ? 0 : Math.min(copied, locallyOverdueCount());
+        int count =
+                copied <= 0 ? 0 : Math.min(copied, Math.max(locallyOverdueCount(), lostCount()));
         if (count == 0) {
             return 0;
         }
@@ -145,6 +146,12 @@ final class TieredRetention {
             }
         }
         return count;
+    }
+
+    /// Returns how many of the oldest segments are only the one-byte placeholders of lost files.
+    /// They need no repair if remote storage has their records.
+    private int lostCount() {
+        return (int) state.segments.all().stream().takeWhile(each -> each.sizeBytes() == 1).count();
     }
 
     /// Deletes one segment, durably before the next. If a crash left a gap between local segments,

@@ -116,9 +116,10 @@ final class LostRecords {
                 continue;
             }
 
+            // Local retention unlists a segment before it leaves the records to remote storage.
             boolean mayBeElsewhere =
                     previous == null
-                            ? request.start().isFromCheckpoint()
+                            ? request.start().isFromCheckpoint() && !inventory.expects(baseOffset)
                             : endOffset(previous, endOffsets) > baseOffset;
             if (window.isLost(
                     baseOffset,

@@ -60,7 +60,7 @@ public final class SegmentFiles {
     private static final int DIGITS = 20;
     private static final String PATCH_PREFIX = ".odradek-patch-";
 
-    /// The name of the segment inventory. Kafka and releases up to 1.1.0 would let that file become
+    /// The name of the segment inventory. Kafka, 1.0.0 and 1.1.0 would let that file become
     /// outdated, so it is named like a [#patch], which they delete when they load the log.
     public static final String INVENTORY = PATCH_PREFIX + "inventory" + Suffix.DELETED.text;
 

@@ -113,6 +113,44 @@ final class TieredStartTest {
                 .isNotNegative();
     }
 
+    private void loseFirstListedSegment() throws IOException {
+        tiered.appendSegments(3);
+        tiered.node.tasks.runDue();
+        tiered.log().deleteRecordsBefore(5);
+        AllCheckpoints.of(tiered.node.directories).writeLogStarts();
+        for (Kind kind : Kind.values()) {
+            deleteWhileDown(tiered.file(0, kind));
+        }
+        tiered.start();
+    }
+
+    /// A node with tiered storage loads every log as tiered. A later start would delete the records
+    /// on the followers too.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostFirstSegmentDoesNotCountAsRemote(boolean isTiered) throws IOException {
+        tiered.configure(isTiered ? TieredNode.TIERED : TieringConfig.DISABLED);
+
+        loseFirstListedSegment();
+        tiered.tier(-1);
+
+        assertThat(tiered.offsets()).containsExactly(5L, 5L, 30L);
+        assertThat(tiered.log().isDamaged()).isTrue();
+    }
+
+    @Test
+    void lostFirstSegmentNeedsNoRepairIfItWasCopied() throws IOException {
+        tiered.configure(TieredNode.localRetention(-1, -1));
+
+        loseFirstListedSegment();
+        tiered.tier(19);
+
+        assertThat(tiered.offsets()).containsExactly(5L, 10L, 30L);
+        assertThat(tiered.log().isDamaged()).isFalse();
+        assertThat(tiered.log().activeProducers()).hasSize(1);
+        assertThat(tiered.log().epochs().epochForOffset(5)).isZero();
+    }
+
     @Test
     void lostEpochsDoNotAdvanceTheLogStart() throws IOException {
         tiered.appendSegments(3);
