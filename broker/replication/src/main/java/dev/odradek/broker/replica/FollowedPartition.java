@@ -396,7 +396,10 @@ final class FollowedPartition {
                                 followed.truncateFullyAndStartAt(offset);
                                 return true;
                             }
-                            boolean isCut = guard.truncate(offset, leaderStart);
+                            boolean isCut =
+                                    guard.isCompactedAway(leaderEpochEnd, sample)
+                                            ? followed.truncateTo(offset)
+                                            : guard.truncate(offset, leaderStart);
                             if (isCut) {
                                 guard.onObeyed(leaderEpochEnd);
                             }

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /// | the leader returns a batch that this log has after the divergence | the epochs are refuted |
 /// | the leader repeats its report for the records that it has sent since | the epochs are refuted |
 /// | an unclean election is known, or the topic permits one | the records are deleted |
+/// | the leader's log has a gap there, and the topic is compacted | the records are deleted |
 /// | none | the records become `.damaged` files |
 ///
 /// Once the epochs are refuted, the log is known to be a prefix of the leader's. Fetches then omit
@@ -40,9 +41,13 @@ final class TruncationGuard {
     private volatile boolean hasUncheckedTail;
 
     /// Identifies a batch. Two logs that share one are equal up to its end.
-    record BatchId(long nextOffset, int epoch, int crc) {
+    record BatchId(long baseOffset, long nextOffset, int epoch, int crc) {
         static BatchId of(RecordBatchView batch) {
-            return new BatchId(batch.nextOffset(), batch.partitionLeaderEpoch(), batch.crc());
+            return new BatchId(
+                    batch.baseOffset(),
+                    batch.nextOffset(),
+                    batch.partitionLeaderEpoch(),
+                    batch.crc());
         }
     }
 
@@ -74,6 +79,15 @@ final class TruncationGuard {
             return hasUncheckedTail ? sample.nextOffset() : followed.logEndOffset();
         }
         return offset;
+    }
+
+    /// Whether compaction has removed the disputed records. A replica that has copied the log since
+    /// does not know their epochs. A leader that had lost them would have reused their offsets.
+    boolean isCompactedAway(EpochEndOffset report, @Nullable BatchId sample) {
+        PartitionLog followed = partition.log();
+        return followed.config().compaction().enabled()
+                && sample != null
+                && Math.min(report.endOffset(), sample.baseOffset()) >= followed.highWatermark();
     }
 
     /// Notes that the log was truncated because of `report`.

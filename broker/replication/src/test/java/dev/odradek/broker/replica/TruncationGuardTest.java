@@ -6,6 +6,7 @@ import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReplicaConfig;
+import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.sim.DiskCall;
@@ -14,6 +15,8 @@ import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests broker 1 when its successor, broker 2, lacks its last record.
 class TruncationGuardTest {
@@ -65,6 +68,26 @@ class TruncationGuardTest {
         assertThat(alerts()).isZero();
     }
 
+    /// The leader has copied the log after compaction had removed the whole second epoch.
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void gapInTheLeadersLogIsNoDisputeIfTheTopicIsCompacted(boolean isCompacted, int disputes) {
+        cluster.node(1).config =
+                LogConfig.defaults()
+                        .with(new CompactionConfig(isCompacted, 0, 0, Long.MAX_VALUE, 0.5));
+        cluster.replica(1, 0).reconfigure(cluster.node(1).config);
+        cluster.elect(0, 1, 1, 2, 3);
+        cluster.tasks.runDue();
+        cluster.append(1, 0, "superseded");
+        log().highWatermark(3);
+        cluster.replica(2, 0).log().maintenance().skipTo(3);
+
+        failOver(LeaderRecoveryState.RECOVERED);
+
+        assertThat(keptFiles()).hasSize(disputes);
+        assertThat(alerts()).isEqualTo(disputes);
+    }
+
     @Test
     void lackOfSpaceForTheCopyDoesNotStallThePartition() {
         log().highWatermark(2);
@@ -100,7 +123,7 @@ class TruncationGuardTest {
         var report = new EpochEndOffset(0, 0);
         int crc = new RecordBatchView().wrap(TestLogs.batch("a"), 0).crc();
 
-        assertThat(guard.agreedUntil(report, 0, new TruncationGuard.BatchId(1, 0, crc), false))
+        assertThat(guard.agreedUntil(report, 0, new TruncationGuard.BatchId(0, 1, 0, crc), false))
                 .isOne();
         assertThat(guard.areEpochsRefuted()).isFalse();
 
@@ -116,7 +139,7 @@ class TruncationGuardTest {
         cluster.unreachable.clear();
         cluster.tasks.runForMs(3_000);
         assertThat(cluster.registration(0).isr()).contains(1);
-        assertThat(log().highWatermark()).isEqualTo(3);
+        assertThat(log().highWatermark()).isEqualTo(cluster.logEndOffset(2, 0));
     }
 
     private PartitionLog log() {
