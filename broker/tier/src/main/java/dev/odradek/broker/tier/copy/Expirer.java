@@ -56,7 +56,13 @@ final class Expirer {
         return expiredUntil;
     }
 
-    void update(TierCoverage coverage, long lastTieredOffset, List<RemoteSegment> orphans) {
+    /// @param carrier the segment with the [StoredLogStart], or null. It is deleted last, so that a
+    ///   restore never finds the others without it
+    void update(
+            TierCoverage coverage,
+            long lastTieredOffset,
+            List<RemoteSegment> orphans,
+            @Nullable RemoteSegment carrier) {
         // A deposed leader may have deleted remote records after this one took over.
         long firstAvailable = Math.min(coverage.recordedStartOffset(), coverage.localStartOffset());
         long retainedFrom = retainedFrom(coverage, lastTieredOffset);
@@ -66,7 +72,7 @@ final class Expirer {
             expiredUntil = retainedFrom;
             logStart.raise(retainedFrom);
         }
-        deleteObsolete(coverage, orphans);
+        deleteObsolete(coverage, orphans, carrier);
         coverage.segments().unfinished().forEach(this::watchIfAbandoned);
     }
 
@@ -121,11 +127,15 @@ final class Expirer {
         return expired;
     }
 
-    private void deleteObsolete(TierCoverage coverage, List<RemoteSegment> orphans) {
+    private void deleteObsolete(
+            TierCoverage coverage, List<RemoteSegment> orphans, @Nullable RemoteSegment carrier) {
         if (isSecuring || term.work().deletions().hasBacklog()) {
             return;
         }
         List<RemoteSegment> obsolete = new ArrayList<>(coverage.obsolete());
+        if (obsolete.size() > 1) {
+            obsolete.remove(carrier);
+        }
         obsolete.addAll(expiredOrphans(coverage, orphans));
         obsolete.removeIf(segment -> !term.work().isUnattended(segment));
         if (obsolete.isEmpty()) {

@@ -3,6 +3,7 @@ package dev.odradek.broker.tier.copy;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.tier.copy.UnlistedRecords.Finding;
 import dev.odradek.log.LogTiering;
+import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.TierCoverage;
 import dev.odradek.log.remote.TierCoverage.Gap;
@@ -90,8 +91,8 @@ final class Leader implements Role {
         LogTiering tiering = term.log().tiering();
         tiering.tieredUpTo(coverage.lastTieredOffset(lastTieredOffset), coverage.epochs());
         lastTieredOffset = tiering.lastTieredOffset();
-        storedStart.update(coverage, expirer.expiredUntil());
-        expirer.update(coverage, lastTieredOffset, discrepancies.orphans());
+        RemoteSegment carrier = storedStart.update(coverage, expirer.expiredUntil());
+        expirer.update(coverage, lastTieredOffset, discrepancies.orphans(), carrier);
         copyUnlessEpochsAreMissing(coverage);
     }
 

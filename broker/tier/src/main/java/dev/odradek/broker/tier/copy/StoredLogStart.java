@@ -33,10 +33,8 @@ final class StoredLogStart {
 
     /// @param expiredUntil the offset to which this leader's retention has raised the log start.
     ///   Segments that have expired as a whole are only deleted, which saves the requests
-    void update(TierCoverage coverage, long expiredUntil) {
-        if (isBusy) {
-            return;
-        }
+    /// @return the segment with which the offset is stored, or null
+    @Nullable RemoteSegment update(TierCoverage coverage, long expiredUntil) {
         long offset = coverage.startOffset();
         Collection<RemoteSegment> candidates =
                 offset == expiredUntil ? straddling(coverage) : coverage.segments().all();
@@ -47,13 +45,14 @@ final class StoredLogStart {
                         .toList();
         RemoteSegment carrier = earlier.isEmpty() ? null : carrier(coverage, earlier);
         if (carrier == null) {
-            return;
+            return null;
         }
         var mark = new Mark(carrier, offset);
-        if (!mark.equals(written)) {
+        if (!isBusy && !mark.equals(written)) {
             isBusy = true;
             context.deletes().slots().acquire(() -> write(mark));
         }
+        return carrier;
     }
 
     /// Returns the finished copies with records on both sides of the log start offset.

@@ -80,7 +80,7 @@ final class UnlistedRecords {
                 throw e;
             }
             failures.warn(() ->
-                    "Failed to search remote storage for the first records of %s: %s. The next leader tries again"
+                    "Failed to search remote storage for the first records of %s: %s"
                             .formatted(term.id(), e.getMessage()));
             return Finding.UNKNOWN;
         }

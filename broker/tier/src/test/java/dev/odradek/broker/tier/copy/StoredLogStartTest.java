@@ -1,5 +1,6 @@
 package dev.odradek.broker.tier.copy;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.tier.lookup.LogStateReader;
@@ -51,6 +52,24 @@ class StoredLogStartTest {
         broker.run();
 
         assertThat(broker.store.logStarts()).containsExactly(13L);
+    }
+
+    @Test
+    void keepsTheOffsetUntilAllEarlierSegmentsAreDeleted() {
+        broker.store.intercept(call -> {
+            if (call.operation() == Operation.DELETE
+                    && requireNonNull(call.segment()).startOffset() == 0) {
+                throw new StoreException(Kind.UNAVAILABLE, "injected failure");
+            }
+        });
+
+        broker.deleteRecords(20);
+        broker.run();
+        assertThat(broker.store.logStarts()).containsExactly(20L);
+
+        broker.store.heal();
+        broker.run();
+        assertThat(broker.store.ids()).isEmpty();
     }
 
     @Test
