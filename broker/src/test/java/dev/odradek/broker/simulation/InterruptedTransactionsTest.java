@@ -30,11 +30,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +92,65 @@ class InterruptedTransactionsTest extends SettingsFixture {
         new Application(bumps).write(TOPIC).end(false);
 
         assertThat(outcomes(TOPIC)).isEqualTo("commit abort");
+    }
+
+    /// The other leader may run a broker that would commit it with the next transaction.
+    @ParameterizedTest
+    @CsvSource({
+        "true, true, commit abort",
+        "true, false, abort",
+        "false, false, abort",
+        "false, true, commit open"
+    })
+    void abortsAForgottenTransactionInItsOtherPartitionsIfItIsTheSameThere(
+            boolean bumps, boolean followsCommit, String outcomes) {
+        Application first = begin(bumps, 3);
+        if (followsCommit) {
+            first.write(TOPIC, OTHER).end(true);
+        }
+        keep(STATE);
+        first.write(TOPIC, OTHER);
+        cutPower();
+
+        new Application(bumps).write(TOPIC).end(true);
+
+        assertThat(outcomes(OTHER)).isEqualTo(outcomes);
+    }
+
+    @Test
+    void requestsGrowLinearlyWithThePartitionsOfATransaction() {
+        Application application = begin(true, 1);
+        String[] topics = IntStream.range(0, 30).mapToObj(i -> "wide-" + i).toArray(String[]::new);
+        Arrays.stream(topics).forEach(topic -> createTopic(topic, 1, 1));
+        application.write(topics).end(true).write(topics);
+        cutPower();
+        long sinceMs = nowMs();
+
+        new Application(true);
+
+        assertThat(topics).allMatch(topic -> outcomes(topic).equals("commit abort"));
+        assertThat(received(Apis.LIST_OFFSETS, sinceMs))
+                .hasSizeBetween(topics.length, 10 * topics.length);
+    }
+
+    @Test
+    void doesNotReadTheEarlierTransactionsOfAnEpochInACluster() {
+        Application application = begin(false, 3);
+        for (int i = 0; i < 100; i++) {
+            application.write(OTHER).end(true);
+        }
+        application.write(TOPIC);
+        cutPower();
+        long sinceMs = nowMs();
+
+        new Application(false);
+
+        assertThat(received(Apis.FETCH, sinceMs))
+                .flatExtracting(each -> each.request().topics())
+                .flatExtracting(topic -> topic.partitions())
+                .filteredOn(each -> each.partitionMaxBytes() == 256 * 1024)
+                .hasSize(1);
+        assertThat(outcomes(TOPIC)).isEqualTo("abort");
     }
 
     @ParameterizedTest
@@ -310,13 +371,7 @@ class InterruptedTransactionsTest extends SettingsFixture {
     void onlyAnAbortMaySkipAnEpochWithoutACheck(boolean commit, String outcome) {
         Application application = begin(true, 3).write(TOPIC);
         node(partition(STATE).leader()).machine.kill();
-        WriteTxnMarkersRequest request =
-                HangingTransactions.abortRequest(
-                        new TopicPartition(TOPIC, 0), log().activeProducers().getFirst());
-        request.markers()
-                .getFirst()
-                .producerEpoch((short) (application.epoch + 2))
-                .transactionResult(commit);
+        WriteTxnMarkersRequest request = markerThatSkipsAnEpoch(application, commit);
 
         call(1, Apis.WRITE_TXN_MARKERS, request);
         assertThat(outcomes(TOPIC)).isEqualTo("open");
@@ -324,6 +379,42 @@ class InterruptedTransactionsTest extends SettingsFixture {
         call(1, Apis.WRITE_TXN_MARKERS, request);
 
         assertThat(outcomes(TOPIC)).isEqualTo(outcome);
+    }
+
+    @Test
+    void abortWaitsLongerForACheckThatIsOnlySlow() {
+        Application application =
+                begin(
+                                true,
+                                3,
+                                "request.timeout.ms=600000 socket.connection.setup.timeout.ms=600000 socket.connection.setup.timeout.max.ms=600000 broker.session.timeout.ms=600000")
+                        .write(TOPIC);
+        node(partition(STATE).leader()).machine.process().pause();
+        WriteTxnMarkersRequest request = markerThatSkipsAnEpoch(application, false);
+
+        call(1, Apis.WRITE_TXN_MARKERS, request);
+        run(290_000);
+        call(1, Apis.WRITE_TXN_MARKERS, request);
+        assertThat(outcomes(TOPIC)).isEqualTo("open");
+
+        run(10_000);
+        call(1, Apis.WRITE_TXN_MARKERS, request);
+        assertThat(outcomes(TOPIC)).isEqualTo("abort");
+    }
+
+    /// An authorizer can hide the producer in the same way.
+    @Test
+    void abortThatSkipsAnEpochEndsATransactionThatNoCoordinatorLists() {
+        Application application = begin(true, 1).write(TOPIC);
+        keptBytes.put(STATE, 0);
+        cutPower();
+        WriteTxnMarkersRequest request = markerThatSkipsAnEpoch(application, false);
+
+        call(1, Apis.WRITE_TXN_MARKERS, request);
+        run(1_000);
+        call(1, Apis.WRITE_TXN_MARKERS, request);
+
+        assertThat(outcomes(TOPIC)).isEqualTo("abort");
     }
 
     @Test
@@ -353,6 +444,17 @@ class InterruptedTransactionsTest extends SettingsFixture {
 
         assertThat(received(Apis.LIST_OFFSETS, sinceMs)).isEmpty();
         assertThat(outcomes(TOPIC)).isEqualTo("abort commit");
+    }
+
+    private WriteTxnMarkersRequest markerThatSkipsAnEpoch(Application application, boolean commit) {
+        WriteTxnMarkersRequest request =
+                HangingTransactions.abortRequest(
+                        new TopicPartition(TOPIC, 0), log().activeProducers().getFirst());
+        request.markers()
+                .getFirst()
+                .producerEpoch((short) (application.epoch + 2))
+                .transactionResult(commit);
+        return request;
     }
 
     private Application begin(boolean bumps, int brokers) {

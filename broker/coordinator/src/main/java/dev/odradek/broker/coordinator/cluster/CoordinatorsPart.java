@@ -133,6 +133,7 @@ public final class CoordinatorsPart implements NodePart {
                         partitions,
                         replication.queue(),
                         markers,
+                        markerSender,
                         holds,
                         transactions::partitionFor);
 

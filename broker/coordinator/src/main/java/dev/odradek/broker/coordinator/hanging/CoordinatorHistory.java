@@ -68,6 +68,10 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
                     && (decision == null || decision.epoch != additions.getFirst().epoch);
         }
 
+        boolean commits() {
+            return decision != null && decision.commits();
+        }
+
         /// Whether one coordinator has begun and decided it, so that no record between is lost.
         boolean isUninterrupted() {
             return decision != null

@@ -131,6 +131,13 @@ final class HangingRules {
         return CoordinatorHistory.reachBack(history.changes(), epoch, subject.sinceMs() + SKEW_MS);
     }
 
+    /// Whether earlier records of the coordinator cannot change the verdict.
+    boolean hasEnoughHistory() {
+        return (!trustsClock && attempts.size() > 1 && isInProgress())
+                || CoordinatorHistory.reachBack(
+                        history.changes(), epoch, subject.sinceMs() - SKEW_MS);
+    }
+
     /// Returns the verdict, or null if the markers of other partitions are needed.
     @Nullable Verdict byCoordinator() {
         if (isInProgress() && !isOverrulable()) {
@@ -257,17 +264,21 @@ final class HangingRules {
                     true, epoch + 1, "its coordinator has committed it in other partitions");
         }
         if (!reachesBack()
-                || attempts.stream()
-                        .anyMatch(each ->
-                                mayBeOwn(each)
-                                        && each.decision() instanceof Change decision
-                                        && decision.commits())) {
+                || attempts.stream().anyMatch(each -> mayBeOwn(each) && each.commits())) {
             return new Verdict.Unknown("its coordinator may have ended it");
         }
         return mayLackMarkers
                 ? new Verdict.Unknown(
                         "its coordinator has forgotten it, and it may have ended in another partition")
                 : new Verdict.Forgotten();
+    }
+
+    /// Whether a forgotten transaction is also the one that other partitions have open in its
+    /// epoch, or at least no transaction of that epoch has been committed.
+    boolean isForgottenEverywhere(List<Ending> endings) {
+        return (bumpsEpochs() || (subject.previous == null && !subject.isPreviousUnknown))
+                && endings.stream().noneMatch(Ending::committed)
+                && attempts.stream().noneMatch(Attempt::commits);
     }
 
     /// Whether a marker was written after the loss, for an earlier decision.

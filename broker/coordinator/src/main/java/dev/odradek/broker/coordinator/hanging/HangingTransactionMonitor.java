@@ -11,6 +11,7 @@ import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.SecuritySettings;
 import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.broker.coordinator.MarkerAppender;
+import dev.odradek.broker.coordinator.MarkerSender;
 import dev.odradek.broker.coordinator.TransactionEnd;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodeProblem;
@@ -77,6 +78,7 @@ public final class HangingTransactionMonitor {
     private final Partitions partitions;
     private final ClusterInquiry inquiry;
     private final MarkerAppender markers;
+    private final MarkerSender sender;
     private final TransactionHolds holds;
     private final RateLimitedLog reports = RateLimitedLog.forFailures(log);
     private final long startMs;
@@ -97,6 +99,7 @@ public final class HangingTransactionMonitor {
             Partitions partitions,
             TaskQueue queue,
             MarkerAppender markers,
+            MarkerSender sender,
             TransactionHolds holds,
             ToIntFunction<String> statePartitions) {
         BrokerConfig config = node.config();
@@ -111,6 +114,7 @@ public final class HangingTransactionMonitor {
                         queue,
                         statePartitions);
         this.markers = markers;
+        this.sender = sender;
         this.holds = holds;
         this.startMs = node.clock().wallMs();
         this.intervalMs =
@@ -210,7 +214,7 @@ public final class HangingTransactionMonitor {
                         config.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
                         startMs,
                         node.clock().wallMs());
-        return new Resolution(inquiry, holds, this::writeMarker, limits, transactions)
+        return new Resolution(inquiry, holds, this::writeMarker, sender, limits, transactions)
                 .run()
                 .exceptionally(bug -> {
                     bugs.report("checking open transactions", bug);

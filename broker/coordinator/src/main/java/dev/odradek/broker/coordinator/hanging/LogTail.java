@@ -21,7 +21,6 @@ final class LogTail<T> {
 
     private static final long EARLIEST = -2;
     private static final long WINDOW_OFFSETS_MIN = 64;
-    private static final long WINDOW_OFFSETS_MAX = 65_536;
     private static final long BYTES_MAX = 4L << 30;
     private static final int ENTRIES_MAX = 200_000;
 
@@ -29,7 +28,7 @@ final class LogTail<T> {
     private final TopicPartition partition;
     private final BiConsumer<RecordBatchView, List<T>> extract;
     private final List<T> entries = new ArrayList<>();
-    private long startOffset;
+    private long startOffset = EARLIEST;
     // All batches from this offset on have been read.
     private long position;
     private long windowOffsets = WINDOW_OFFSETS_MIN;
@@ -50,13 +49,18 @@ final class LogTail<T> {
 
     /// Returns the entries in log order, once they suffice or the log start is reached.
     CompletableFuture<List<T>> readUntil(Predicate<List<T>> isEnough) {
-        return (position == LATEST
-                        ? inquiry.offsetAt(partition, LATEST)
-                        : CompletableFuture.completedFuture(position))
+        return resolve(position)
                 .thenAccept(offset -> position = offset)
-                .thenCompose(_ -> inquiry.offsetAt(partition, EARLIEST))
+                .thenCompose(_ -> resolve(startOffset))
                 .thenAccept(offset -> startOffset = offset)
                 .thenCompose(_ -> readWindows(isEnough));
+    }
+
+    /// Looks up `LATEST` and `EARLIEST`, and returns any other offset as it is.
+    private CompletableFuture<Long> resolve(long offset) {
+        return offset < 0
+                ? inquiry.offsetAt(partition, offset)
+                : CompletableFuture.completedFuture(offset);
     }
 
     long bytesRead() {
@@ -87,14 +91,14 @@ final class LogTail<T> {
                 .thenCompose(_ -> {
                     entries.addAll(0, window);
                     position = from;
-                    windowOffsets = Math.min(WINDOW_OFFSETS_MAX, windowOffsets * 2);
+                    windowOffsets *= 2;
                     return readWindows(isEnough);
                 });
     }
 
     /// A batch belongs to the window that has its last offset.
     private CompletableFuture<Void> readWindow(long offset, List<T> window) {
-        if (bytes > BYTES_MAX || entries.size() > ENTRIES_MAX) {
+        if (bytes > BYTES_MAX || entries.size() + window.size() > ENTRIES_MAX) {
             throw ClusterInquiry.failure(
                     ErrorCode.POLICY_VIOLATION,
                     "the search of " + partition + " has reached its size limit");

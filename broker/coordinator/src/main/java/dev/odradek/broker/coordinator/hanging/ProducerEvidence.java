@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// share the reads.
 @OwnedBy("the queue of its inquiry")
 final class ProducerEvidence {
-    /// A search goes back this much further than the clocks require.
+    /// A search goes back at least this much further than the clocks require.
     private static final long MARGIN_MS = 60_000;
 
     private static final long PREVIOUS_BYTES_MAX = 64 << 20;
@@ -32,9 +32,12 @@ final class ProducerEvidence {
         boolean mayBeDeleted;
     }
 
+    private record TimeLookup(TopicPartition partition, long timestampMs) {}
+
     private final ClusterInquiry inquiry;
     private final long producerId;
     private final Map<TopicPartition, LogTail<ProducerTrace>> tails = new HashMap<>();
+    private final Map<TimeLookup, CompletableFuture<Long>> offsets = new HashMap<>();
     private @Nullable LogTail<Change> changes;
     private int coordinatorEpoch;
 
@@ -82,7 +85,10 @@ final class ProducerEvidence {
 
     /// @param checked the partitions of all subjects
     CompletableFuture<CoordinatorHistory> historyOf(
-            Subject subject, @Nullable CoordinatorView view, Set<TopicPartition> checked) {
+            Subject subject,
+            @Nullable CoordinatorView view,
+            Set<TopicPartition> checked,
+            boolean usesTimestamps) {
         if (view == null) {
             return CompletableFuture.completedFuture(CoordinatorHistory.NONE);
         }
@@ -97,9 +103,12 @@ final class ProducerEvidence {
                             (batch, found) ->
                                     CoordinatorHistory.extract(view, checked, batch, found));
         }
-        long sinceMs = subject.sinceMs() - HangingRules.SKEW_MS;
         return changes.readUntil(found ->
-                        CoordinatorHistory.reachBack(found, subject.producer().epoch(), sinceMs))
+                        new HangingRules(
+                                        subject,
+                                        new CoordinatorHistory(found, coordinatorEpoch),
+                                        usesTimestamps)
+                                .hasEnoughHistory())
                 .thenApply(found -> new CoordinatorHistory(found, coordinatorEpoch));
     }
 
@@ -139,7 +148,8 @@ final class ProducerEvidence {
             // The earlier time is safe if the producer's clock is ahead, or the coordinator's
             // record is from after the loss.
             long earlierMs = Math.min(openUntilMs, Math.max(0, producer.lastTimestampMs()));
-            this.fromMs = Math.max(0, earlierMs - MARGIN_MS);
+            // Rounded down, so that the searches for all partitions share their lookups.
+            this.fromMs = Math.max(0, earlierMs / MARGIN_MS - 1) * MARGIN_MS;
         }
 
         /// Whether the producer's state in a partition shows that the marker is not there.
@@ -154,7 +164,8 @@ final class ProducerEvidence {
         CompletableFuture<Void> read(TopicPartition id, ActiveProducer state) {
             LogTail<ProducerTrace> tail =
                     tails.computeIfAbsent(id, _ -> tailOf(id, LogTail.LATEST));
-            return inquiry.offsetAt(id, fromMs)
+            return offsets.computeIfAbsent(
+                            new TimeLookup(id, fromMs), _ -> inquiry.offsetAt(id, fromMs))
                     .thenCompose(offset -> tail.readUntil(traces -> suffice(traces, tail, offset)))
                     .thenAccept(traces -> {
                         found.endings.addAll(ProducerTrace.endings(id, traces, epoch, bumpsEpochs));

@@ -2,8 +2,10 @@ package dev.odradek.broker.coordinator.hanging;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.client.RequestFailedException;
+import dev.odradek.broker.coordinator.MarkerSender;
 import dev.odradek.broker.coordinator.TransactionEnd;
 import dev.odradek.broker.coordinator.hanging.HangingRules.Verdict;
+import dev.odradek.groups.transaction.TransactionMarkers;
 import dev.odradek.log.ActiveProducer;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -63,6 +65,7 @@ final class Resolution {
     private final ClusterInquiry inquiry;
     private final TransactionHolds holds;
     private final BiConsumer<OpenTransaction, TransactionEnd> markers;
+    private final MarkerSender sender;
     private final Limits limits;
     private final List<OpenTransaction> transactions;
     private final Map<Long, ProducerEvidence> evidence = new HashMap<>();
@@ -74,15 +77,18 @@ final class Resolution {
             new ClusterInquiry.Coordinators(Map.of(), List.of());
 
     /// @param markers writes a marker; one that fails leaves its transaction to the next check
+    /// @param sender writes markers to partitions that are not being checked
     Resolution(
             ClusterInquiry inquiry,
             TransactionHolds holds,
             BiConsumer<OpenTransaction, TransactionEnd> markers,
+            MarkerSender sender,
             Limits limits,
             List<OpenTransaction> transactions) {
         this.inquiry = inquiry;
         this.holds = holds;
         this.markers = markers;
+        this.sender = sender;
         this.limits = limits;
         this.transactions = transactions;
         transactions.forEach(each -> partitionsOf(each).add(each.partition().topicPartition()));
@@ -130,7 +136,7 @@ final class Resolution {
         ProducerEvidence logs = evidenceOf(open);
         return logs.subjectOf(open, limits)
                 .thenCompose(subject ->
-                        logs.historyOf(subject, view, checked)
+                        logs.historyOf(subject, view, checked, holds.usesTimestamps())
                                 .thenAccept(history -> {
                                     var rules =
                                             new HangingRules(
@@ -150,9 +156,9 @@ final class Resolution {
     private CompletableFuture<Void> searchMarkers(
             Undecided each, ClusterInquiry.ProducerStates states) {
         OpenTransaction open = each.open;
+        Map<TopicPartition, ActiveProducer> own = states.of(open.producer().producerId());
         return evidenceOf(open)
-                .markersOf(
-                        open, each.rules, states.of(open.producer().producerId()), limits.nowMs())
+                .markersOf(open, each.rules, own, limits.nowMs())
                 .thenCompose(found -> {
                     found.failures.putAll(states.failures());
                     Verdict verdict = judge(each, found);
@@ -160,6 +166,10 @@ final class Resolution {
                         return fence(open, Objects.requireNonNull(viewOf(open)));
                     }
                     apply(open, verdict);
+                    if (verdict instanceof Verdict.Forgotten
+                            && each.rules.isForgottenEverywhere(found.endings)) {
+                        abortElsewhere(open, own);
+                    }
                     return CompletableFuture.allOf();
                 });
     }
@@ -209,6 +219,33 @@ final class Resolution {
                 "its coordinator has forgotten it, its producer is fenced, and no partition has its commit");
     }
 
+    /// Aborts a transaction in its other partitions. A leader that runs Kafka or a release up to
+    /// 1.1.0 would add it to the producer's next transaction.
+    private void abortElsewhere(OpenTransaction open, Map<TopicPartition, ActiveProducer> states) {
+        Set<TopicPartition> handled = partitionsOf(open);
+        states.forEach((id, state) -> {
+            if (state.epoch() == open.producer().epoch()
+                    && state.transactionFirstOffset() >= 0
+                    && handled.add(id)) {
+                log.warn(
+                        "Aborting the transaction of producer {} at offset {} of {}, together with the {}",
+                        state.producerId(),
+                        state.transactionFirstOffset(),
+                        id,
+                        open);
+                sender.write(
+                        new TransactionMarkers(
+                                state.producerId(),
+                                state.epoch(),
+                                Math.max(0, state.coordinatorEpoch()),
+                                false,
+                                (short) 0,
+                                List.of(id)),
+                        _ -> {});
+            }
+        });
+    }
+
     /// Fences the producer of a forgotten transaction, unless it may still commit it.
     private CompletableFuture<Void> fence(OpenTransaction open, CoordinatorView view) {
         holds.onHanging(open);
@@ -253,6 +290,7 @@ final class Resolution {
 
     private void onFailure(OpenTransaction open, RequestFailedException failure) {
         result.failed.add(open);
+        holds.onFailed(open);
         if (!failure.error().retriable() && failure.error() != ErrorCode.BROKER_NOT_AVAILABLE) {
             holds.onUncheckable(open);
         }
@@ -271,7 +309,7 @@ final class Resolution {
         return coordinators.views().get(open.producer().producerId());
     }
 
-    /// Returns the partitions in which the same producer is being checked.
+    /// Returns the partitions in which the same producer is being checked or aborted.
     private Set<TopicPartition> partitionsOf(OpenTransaction open) {
         return partitions.computeIfAbsent(open.producer().producerId(), _ -> new HashSet<>());
     }

@@ -32,8 +32,12 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("any thread")
 public final class TransactionHolds implements TransactionGate {
     /// The longest wait of a normal arrival, if its check keeps failing.
-    private static final long PRECAUTION_MS_MAX = 30_000;
+    private static final long FAILING_MS_MAX = 30_000;
 
+    /// The same if its check is only slow, as behind those of thousands of other producers.
+    private static final long CHECKING_MS_MAX = 300_000;
+
+    private static final int ABORT_BUMPS_MAX = 2;
     private static final long RECHECK_MS_MIN = 20;
     private static final long RECHECK_MS_MAX = 5_000;
     private static final long NOT_WAITING = Long.MIN_VALUE;
@@ -49,6 +53,7 @@ public final class TransactionHolds implements TransactionGate {
         boolean isHanging;
         boolean isRequested;
         boolean isMarking;
+        long waitMsMax = CHECKING_MS_MAX;
         long waitingSinceMs = NOT_WAITING;
         long dueMs = Long.MIN_VALUE;
 
@@ -149,7 +154,8 @@ public final class TransactionHolds implements TransactionGate {
     }
 
     private static boolean isOfLaterTransaction(TransactionEnd end, ActiveProducer open) {
-        return end.producerEpoch() - open.epoch() > (end.marker().committed() ? 1 : 2);
+        return end.producerEpoch() - open.epoch()
+                > (end.marker().committed() ? 1 : ABORT_BUMPS_MAX);
     }
 
     private boolean isSuspect(Partition partition, ActiveProducer open, TransactionEnd end) {
@@ -183,7 +189,7 @@ public final class TransactionHolds implements TransactionGate {
             if (hold.waitingSinceMs == NOT_WAITING) {
                 hold.waitingSinceMs = nowMs;
             }
-            if (!hold.isHanging && nowMs - hold.waitingSinceMs >= PRECAUTION_MS_MAX) {
+            if (!hold.isHanging && nowMs - hold.waitingSinceMs >= hold.waitMsMax) {
                 return false;
             }
             if (hold.isRequested || nowMs < hold.dueMs) {
@@ -237,7 +243,14 @@ public final class TransactionHolds implements TransactionGate {
     /// Admits the normal arrivals, because no check of the transaction can succeed.
     synchronized void onUncheckable(OpenTransaction open) {
         if (find(open) instanceof Hold hold && !hold.isHanging) {
-            onKnown(open, open.producer().epoch() + 1);
+            onKnown(open, open.producer().epoch() + ABORT_BUMPS_MAX);
+        }
+    }
+
+    /// Shortens the wait of the normal arrivals, because a check has failed.
+    synchronized void onFailed(OpenTransaction open) {
+        if (find(open) instanceof Hold hold) {
+            hold.waitMsMax = FAILING_MS_MAX;
         }
     }
 
