@@ -20,7 +20,8 @@ public final class ExponentialBackoff {
     ///
     /// @param previousFailures consecutive failures before the current one
     public static long delayMs(long initialMs, int previousFailures, long maxMs) {
-        return Math.min(maxMs, initialMs << Math.min(previousFailures, DOUBLINGS_MAX));
+        int doublings = Math.min(previousFailures, DOUBLINGS_MAX);
+        return initialMs > maxMs >> doublings ? maxMs : initialMs << doublings;
     }
 
     /// Counts a failure, and returns the delay before the next attempt.

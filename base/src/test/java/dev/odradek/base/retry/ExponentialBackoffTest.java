@@ -20,4 +20,11 @@ class ExponentialBackoffTest {
         backoff.onSuccess();
         assertThat(backoff.onFailure()).isEqualTo(20);
     }
+
+    @Test
+    void longDelaysDoNotOverflow() {
+        assertThat(ExponentialBackoff.delayMs(Long.MAX_VALUE, 1, 100)).isEqualTo(100);
+        assertThat(ExponentialBackoff.delayMs(1L << 40, 23, Long.MAX_VALUE))
+                .isEqualTo(Long.MAX_VALUE);
+    }
 }

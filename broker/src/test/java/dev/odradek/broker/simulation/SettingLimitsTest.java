@@ -17,6 +17,8 @@ import dev.odradek.wire.message.DescribeTransactionsRequest;
 import dev.odradek.wire.message.EndTxnRequest;
 import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
+import dev.odradek.wire.message.JoinGroupRequest;
+import dev.odradek.wire.message.JoinGroupRequest.JoinGroupRequestProtocol;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -202,6 +204,9 @@ class SettingLimitsTest extends SettingsFixture {
                 .as("changes of the leader or the ISR")
                 .isZero();
         assertError(member.beat().errorCode(), ErrorCode.NONE);
+        if (!settings.matches("group\\.(min|initial)\\..*")) {
+            joinClassicGroup();
+        }
         var describe = new DescribeTransactionsRequest().transactionalIds(List.of(GROUP));
         assertError(
                 call(1, Apis.DESCRIBE_TRANSACTIONS, describe)
@@ -291,6 +296,18 @@ class SettingLimitsTest extends SettingsFixture {
     private void limitSteps(String settings) {
         long stepsPerMs = settings.matches("\\S+\\.ms=1\\b.*") ? STEPS_PER_MS_MAX : 0;
         stepsMax = () -> LOWEST_STEPS_MAX + stepsPerMs * nowMs();
+    }
+
+    /// The response needs a timer of the coordinator, which other timers must not block.
+    private void joinClassicGroup() {
+        var join =
+                new JoinGroupRequest()
+                        .groupId("classic")
+                        .sessionTimeoutMs(60_000)
+                        .rebalanceTimeoutMs(60_000)
+                        .protocolType("test")
+                        .protocols(List.of(new JoinGroupRequestProtocol().name("any")));
+        assertError(call(1, Apis.JOIN_GROUP, 3, join).errorCode(), ErrorCode.NONE);
     }
 
     private void createShareState() {

@@ -64,7 +64,7 @@ final class ShardTimers implements CoordinatorTimer {
 
     @Override
     public void schedule(TimerKey key, long delayMs) {
-        long deadlineMs = clock.monotonicMs() + delayMs;
+        long deadlineMs = deadlineAfter(delayMs);
         Entry entry = entries.get(key);
         if (entry == null) {
             entry = new Entry(key, deadlineMs);
@@ -87,7 +87,7 @@ final class ShardTimers implements CoordinatorTimer {
             return false;
         }
         long before = entry.deadlineMs.get();
-        long deadlineMs = clock.monotonicMs() + delayMs;
+        long deadlineMs = deadlineAfter(delayMs);
         return before != Entry.FINISHED
                 && deadlineMs >= before
                 && entry.deadlineMs.compareAndSet(before, deadlineMs);
@@ -111,6 +111,11 @@ final class ShardTimers implements CoordinatorTimer {
             armed.cancel();
             armed = null;
         }
+    }
+
+    /// A deadline that overflows would stay first in the heap, and stop all other timers.
+    private long deadlineAfter(long delayMs) {
+        return clock.monotonicMs() + Math.min(delayMs, Long.MAX_VALUE / 2);
     }
 
     private void enqueue(Entry entry) {

@@ -38,6 +38,17 @@ class ShardTimersTest {
     }
 
     @Test
+    void longestDelayNeitherFiresNorStopsOtherTimers() {
+        tasks.runForMs(10);
+        timers.schedule(new Named("never"), Long.MAX_VALUE);
+        timers.schedule(KEY, 100);
+
+        tasks.runForMs(100);
+
+        assertThat(fired).containsExactly(KEY);
+    }
+
+    @Test
     void cannotPostponeInactiveTimer() {
         assertThat(timers.postpone(KEY, 100)).isFalse();
         timers.schedule(KEY, 100);

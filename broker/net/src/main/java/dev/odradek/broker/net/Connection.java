@@ -13,6 +13,7 @@ import dev.odradek.broker.pipeline.ReadGate;
 import dev.odradek.broker.pipeline.RequestPipeline;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One client connection, monitored for idleness, stalls and memory use.
@@ -101,7 +102,8 @@ final class Connection {
                                     + " its user was used up. Send fewer or smaller requests at a"
                                     + " time, or raise -Xmx")
                             .formatted(HeapCharge.SCARCE_MS_MAX / 1000));
-        } else if (idleMs >= 0 && nowNanos - lastActivityNanos > idleMs * NANOS_PER_MS) {
+        } else if (idleMs >= 0
+                && nowNanos - lastActivityNanos > TimeUnit.MILLISECONDS.toNanos(idleMs)) {
             close(CloseReason.IDLE, "idle for " + idleMs + " ms");
         }
     }

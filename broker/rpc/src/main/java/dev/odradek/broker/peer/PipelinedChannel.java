@@ -17,6 +17,7 @@ import dev.odradek.wire.codec.UnsupportedVersionException;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -535,10 +536,10 @@ final class PipelinedChannel implements PeerChannel {
             sessionExpires = sessionMs > 0;
             reauthenticateAtNanos =
                     clock.nanoTime()
-                            + Math.max(
+                            + TimeUnit.MILLISECONDS.toNanos(
+                                    Math.max(
                                             REAUTHENTICATION_MS_MIN,
-                                            (long) (sessionMs * REAUTHENTICATION_FRACTION))
-                                    * NANOS_PER_MS;
+                                            (long) (sessionMs * REAUTHENTICATION_FRACTION)));
             if (negotiated != null) {
                 onReady(this, negotiated);
             }

@@ -44,6 +44,19 @@ class ConnectionLimitsTest {
     }
 
     @Test
+    void longestIdleTimeClosesNothing() throws IOException {
+        try (var node = new TestNode(idleAfter(Long.MAX_VALUE), ConnectionLimits.NONE, METADATA)) {
+            RawClient client = node.client();
+            roundTrip(client);
+            node.clock.advance(Duration.ofDays(1));
+            node.server.sweep();
+
+            roundTrip(client);
+            assertThat(node.closed(CloseReason.IDLE)).isZero();
+        }
+    }
+
+    @Test
     void connectionWithPendingResponseIsNotIdle() throws IOException {
         List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
         var slow = new StubHandler<>(Apis.METADATA, (_, _, reply) -> waiting.add(reply));
