@@ -50,9 +50,13 @@ class HttpSendHeapTest {
     private static final int NAME_CHARS_MAX = 3_900;
     private static final int REPEATS = 6;
     private static final int AT_A_TIME = 48;
+    private static final int BATCH_REQUESTS = 8;
 
     /// A measurement is worth its time once this much has been accepted.
     private static final int UNMEASURED_CHARS_MAX = 6 << 20;
+
+    /// A request that stores only its names would take an hour to fill the registry.
+    private static final int BATCH_GROWTH_BYTES_MIN = 256 << 10;
 
     @TempDir private Path root = Path.of("");
 
@@ -254,24 +258,30 @@ class HttpSendHeapTest {
                             .sorted(Comparator.comparingInt(Variant::chars).reversed())
                             .toList()) {
                 if (each.route().matches("PUT .*|POST /subjects/\\*/versions")) {
-                    long beforeBytes = -1;
-                    for (long bytes = storedBytes();
-                            bytes > beforeBytes && isAcceptedRepeatedly(each);
-                            bytes = storedBytes()) {
-                        assertThat(bytes).as("%s", each).isLessThan(HEAP_BYTES / 3);
-                        beforeBytes = bytes;
-                    }
+                    fillWith(each);
                 }
             }
-            assertThat(storedBytes()).isGreaterThan(HEAP_BYTES / 5);
+            assertThat(storedBytes()).isGreaterThanOrEqualTo(HEAP_BYTES / 4 - (2 << 20));
             assertLevel("a full registry");
             site.skim(site.registry("/schemas?subjectPrefix=:*:"));
             site.skim(site.page("/console/api/subjects"));
         }
 
+        private void fillWith(Variant variant) throws Exception {
+            long bytes = storedBytes();
+            boolean isGrowing = true;
+            while (isGrowing) {
+                long beforeBytes = bytes;
+                boolean isAccepted = isAcceptedRepeatedly(variant);
+                bytes = storedBytes();
+                assertThat(bytes).as("%s", variant).isLessThan(HEAP_BYTES / 3);
+                isGrowing = isAccepted && bytes - beforeBytes >= BATCH_GROWTH_BYTES_MIN;
+            }
+        }
+
         /// Sends a batch of requests, because reading the registry's size takes longer than one.
         private boolean isAcceptedRepeatedly(Variant variant) throws Exception {
-            for (int i = 0; i < AT_A_TIME; i++) {
+            for (int i = 0; i < BATCH_REQUESTS; i++) {
                 if (!isAccepted(variant)) {
                     return false;
                 }
