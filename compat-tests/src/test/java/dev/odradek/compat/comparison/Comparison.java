@@ -36,13 +36,14 @@ final class Comparison {
     ObjectNode compare(Request request, Consumer<ObjectNode> mask) {
         Both<ObjectNode> responses = clusters.both(side -> side.call(request));
         if (!exemptsErrors(
+                request,
                 responses.map(each -> Errors.forCode(each.findPath("errorCode").shortValue())))) {
             compare(request, responses.map(response -> text(response, mask)));
         }
         return responses.kafka();
     }
 
-    private boolean exemptsErrors(Both<Errors> errors) {
+    private boolean exemptsErrors(Request request, Both<Errors> errors) {
         return switch (errors.kafka()) {
             case INVALID_COMMIT_OFFSET_SIZE ->
                     exempts(
@@ -50,6 +51,12 @@ final class Comparison {
                             clusters.isLegacy() && errors.odradek() == Errors.UNKNOWN_SERVER_ERROR);
             case NOT_ENOUGH_REPLICAS ->
                     exempts(Exemption.VALIDATED_FIRST, INVALID_BATCH.contains(errors.odradek()));
+            case INVALID_RECORD, INVALID_TIMESTAMP ->
+                    exempts(
+                            Exemption.CONVERTED_FIRST,
+                            request.api().equals("Produce")
+                                    && request.version() < 3
+                                    && errors.odradek() == Errors.MESSAGE_TOO_LARGE);
             default -> false;
         };
     }

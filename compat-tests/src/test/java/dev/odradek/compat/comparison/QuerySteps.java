@@ -2,6 +2,7 @@ package dev.odradek.compat.comparison;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.odradek.compat.comparison.Clusters.Both;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,14 +77,36 @@ final class QuerySteps {
         }
         Request query = log.listOffsets(clusters, timestamp).with("isolationLevel", dice.below(2));
         var request = new Request(query.api(), version, query.fields());
-        if (!comparison.exempts(
-                Exemption.SEARCHED_WITHOUT_TIMESTAMPS,
-                (timestamp >= 0 || timestamp == MAX_TIMESTAMP)
-                        && new UntimedRecords(log).fillSegment()
-                        && clusters.sides().kafka().call(request).findPath("timestamp").asLong()
-                                < 0)) {
+        if (!exemptsSearch(log, request, timestamp)
+                && !comparison.exempts(
+                        Exemption.LATEST_RECORD_DELETED,
+                        timestamp == MAX_TIMESTAMP && findsDeletedRecord(log, request))) {
             comparison.compare(request, QuerySteps::maskClock);
         }
+    }
+
+    private boolean findsDeletedRecord(Log log, Request request) {
+        Both<Boolean> found =
+                clusters.both(side -> side.call(request).findPath("offset").asLong())
+                        .map(offset -> offset >= 0 && offset < log.startOffset());
+        return found.kafka() || found.odradek();
+    }
+
+    /// Kafka searches only one segment, and can therefore miss the records of later ones.
+    private boolean exemptsSearch(Log log, Request request, long timestamp) {
+        boolean findsNothing =
+                (timestamp >= 0 || timestamp == MAX_TIMESTAMP)
+                        && clusters.sides().kafka().call(request).findPath("timestamp").asLong()
+                                < 0;
+        return findsNothing
+                && (comparison.exempts(
+                                Exemption.SEARCHED_WITHOUT_TIMESTAMPS,
+                                new UntimedRecords(log).fillSegment())
+                        || comparison.exempts(
+                                Exemption.SEARCHED_DELETED_RECORDS,
+                                log.startOffset() > 0
+                                        && timestamp >= 0
+                                        && timestamp < Long.MAX_VALUE));
     }
 
     /// Masks append times and the timestamps of markers. No record's timestamp is that recent.
