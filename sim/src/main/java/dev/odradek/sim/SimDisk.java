@@ -381,6 +381,11 @@ public final class SimDisk {
         return node(path) instanceof SimFile file ? file.modifiedMs : -1;
     }
 
+    /// Like [#peek], for the identity of a file; -1 if there is no such file.
+    public synchronized long peekInode(Path path) {
+        return node(path) instanceof SimFile file ? file.id : -1;
+    }
+
     /// Like [#peek], for the sorted names in a directory. Empty if there is no such directory.
     public synchronized List<String> peekNames(Path directory) {
         return node(directory) instanceof SimDirectory found

@@ -7,6 +7,7 @@ import dev.odradek.log.segment.SegmentFiles.Suffix;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,6 +15,8 @@ import org.slf4j.LoggerFactory;
 /// deletions include the index files. The segment tracks how many of the file's bytes are valid.
 public final class BatchFile {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.log.segment.Segment");
+
+    private static final int COPIED_BYTES_MAX = 4 << 20;
 
     private final SegmentPaths paths;
     private boolean isPreallocated;
@@ -123,6 +126,28 @@ public final class BatchFile {
         } finally {
             lease.release();
         }
+    }
+
+    /// Durably replaces the file with a copy, which shares no page with it. This spares a quiet log
+    /// a small segment for each truncation.
+    ///
+    /// @return false if the file is large, or the copy has failed, as on a full disk
+    boolean replaceIfSmall(int sizeBytes) throws IOException {
+        if (sizeBytes > COPIED_BYTES_MAX) {
+            return false;
+        }
+        Path file = paths.log();
+        try {
+            disk().stage(file, disk().read(file), true);
+        } catch (IOException e) {
+            log.debug("Failed to copy {}: {}", file, e.toString());
+            disk().delete(Disk.staged(file));
+            return false;
+        }
+        disk().rename(Disk.staged(file), file);
+        paths.handles().invalidate(file);
+        forceNames();
+        return true;
     }
 
     /// Makes the batches and the length of the file durable.

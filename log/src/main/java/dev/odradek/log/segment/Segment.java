@@ -188,7 +188,8 @@ public final class Segment {
 
     /// Notes that a socket is about to refer to pages of the file, until its peer has read them. A
     /// truncation detaches the later pages, but only zeroes the rest of the last one. An append
-    /// there would put other batches into a response in flight, so it goes to a new segment.
+    /// there would put other batches into a response in flight, so it goes to a copy of the file,
+    /// or to a new segment.
     public void onZeroCopy() {
         if (!wasZeroCopied) {
             wasZeroCopied = true;
@@ -387,7 +388,7 @@ public final class Segment {
                 sizeBytes = first.position();
                 lease.file().truncate(first.position());
                 damage = damage.before(first.position());
-                isTailInFlight = wasZeroCopied && sizeBytes > 0;
+                isTailInFlight = wasZeroCopied && sizeBytes > 0 && !file.replaceIfSmall(sizeBytes);
             }
             if (sizeBytes == 0) {
                 createdMs = nowMs;

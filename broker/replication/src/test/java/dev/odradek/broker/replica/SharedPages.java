@@ -48,13 +48,15 @@ final class SharedPages {
         }
         Path file = slice.lease().file().path();
         byte[] sent = requireNonNull(disk.peek(file));
+        long inode = disk.peekInode(file);
         return () -> {
             if (slice.isTruncated() && disk.peek(file) instanceof byte[] now) {
                 int cut = Arrays.mismatch(sent, now) / batchBytes * batchBytes;
                 int pageEnd = Math.ceilDiv(cut, pageBytes) * pageBytes;
                 int until = Math.min(pageEnd, slice.position() + slice.sizeBytes());
+                int sharedUntil = disk.peekInode(file) == inode ? now.length : cut;
                 for (int at = Math.max(cut, slice.position()); at < until; at++) {
-                    records.setByte(at - slice.position(), at < now.length ? now[at] : 0);
+                    records.setByte(at - slice.position(), at < sharedUntil ? now[at] : 0);
                 }
             }
         };
