@@ -51,7 +51,7 @@ class CopyMetricsTest {
 
     @Test
     void countsFailuresAndTheDeleteLag() throws Exception {
-        broker.tier(2);
+        broker.tier(3);
         broker.store.fail(Kind.UNAVAILABLE, Operation.DELETE);
         broker.partition(0).deleteRecordsBefore(20, _ -> {});
         broker.run();
@@ -67,7 +67,7 @@ class CopyMetricsTest {
         broker.run();
 
         assertMetric(
-                "RemoteCopyErrorsPerSec", "Count", broker.store.calls(Operation.COPY).size() - 2);
+                "RemoteCopyErrorsPerSec", "Count", broker.store.calls(Operation.COPY).size() - 3);
     }
 
     @Test

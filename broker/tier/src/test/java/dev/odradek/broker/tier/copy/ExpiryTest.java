@@ -163,7 +163,7 @@ class ExpiryTest {
     }
 
     @Test
-    void aSegmentThatCannotBeDeletedHoldsUpNoOther() {
+    void aSegmentThatCannotBeDeletedHoldsUpOnlyTheOneWithTheLogStart() {
         broker.tier(40);
         broker.store.intercept(call -> {
             if (requireNonNull(call.segment()).startOffset() == 0) {
@@ -173,7 +173,9 @@ class ExpiryTest {
         deleteRecordsBefore(400);
         broker.tasks.runForMs(10_000);
 
-        assertThat(broker.segments()).extracting(RemoteSegment::startOffset).containsExactly(0L);
+        assertThat(broker.segments())
+                .extracting(RemoteSegment::startOffset)
+                .containsExactly(0L, 390L);
     }
 
     @Test
