@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.NodeProcess.Exit;
+import dev.odradek.log.recover.SegmentInventory;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.raft.record.RecordSerde;
 import dev.odradek.raft.record.VersionedRecord;
@@ -224,8 +225,9 @@ class FailedStartupTest {
     }
 
     /// Deletes the first segment as Kafka's local retention does in a tiered log, keeping the
-    /// leader epochs.
+    /// leader epochs. Does what the local retention of Kafka does, which keeps no inventory.
     private void deleteFirstSegment() throws IOException {
+        Files.deleteIfExists(SegmentInventory.file(node.directory.resolve("t-0")));
         for (String extension : List.of(".log", ".index", ".timeindex")) {
             Files.deleteIfExists(node.directory.resolve("t-0").resolve(FIRST_SEGMENT + extension));
         }
