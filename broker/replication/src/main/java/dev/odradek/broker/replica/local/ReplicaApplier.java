@@ -71,6 +71,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private boolean isRegistered;
     // Partitions that were hosted until their log directory failed, with their topic IDs.
     private final Map<TopicPartition, Uuid> lost = new HashMap<>();
+    // Those of them that have not been removed from this broker since. After a move, the image can
+    // still name their previous directory, in which they must not be created empty.
+    private final Set<TopicPartition> inFailedDirectory = new HashSet<>();
     // Partitions whose logs cannot be created yet. They wait for disk space, file descriptors, a
     // stalled disk, a leader or a restore.
     private final Set<TopicPartition> pendingCreation = new HashSet<>();
@@ -271,6 +274,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                     && (logs.get(id) == null
                             || directory.path().equals(hosted.log().io().path()))) {
                 lost.put(id, hosted.topicId());
+                inFailedDirectory.add(id);
                 takeOffline(id);
             }
         }
@@ -305,6 +309,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
 
     private void close(TopicPartition id) {
         cancelPendingCreation(id);
+        inFailedDirectory.remove(id);
         offline.remove(id);
         replicator.remove(id);
         Partition removed = partitions.remove(id);
@@ -407,8 +412,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         if (existing == null) {
             boolean isUnassigned =
                     assigned != null && DirectoryId.isReserved(assigned) && isNew(id, replica);
+            Uuid directory = inFailedDirectory.contains(id) ? DirectoryId.LOST : assigned;
             existing =
-                    changes.create(id, replica.topicId(), config, isUnassigned ? null : assigned);
+                    changes.create(id, replica.topicId(), config, isUnassigned ? null : directory);
             if (existing == null) {
                 return null;
             }

@@ -19,6 +19,7 @@ import dev.odradek.log.ReplicaConfig;
 import dev.odradek.log.TieringConfig;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.log.node.OfflineDirectory;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.metadata.ClusterImage;
@@ -185,6 +186,29 @@ class ReplicaApplierTest {
         assertThat(assigned)
                 .extracting(request -> request.directories().getFirst().id())
                 .containsExactly(DirectoryId.LOST);
+    }
+
+    /// An empty log would replace an in-sync replica.
+    @Test
+    void doesNotRecreateAMovedReplicaWhereAnOutdatedImageHasIt(@TempDir Path other)
+            throws IOException {
+        Path failed = Files.createFile(other.resolve("offline"));
+        logs.close();
+        start(List.of(path, failed));
+        var id = new TopicPartition("t", 0);
+        PartitionRecord replica =
+                follower(0, List.of(2, BROKER)).directories(List.of(SECOND, DIRECTORY));
+        apply(level(MetadataVersion.V3_7_IV2), topic("t", FIRST), replica);
+        // Like a move to the failed directory, this takes the log out of the assigned one.
+        logs.logs.markStray(id);
+        applier.onOffline(new OfflineDirectory(failed, null, "an I/O error", Set.of(id)));
+
+        apply(replica.partitionEpoch(replica.partitionEpoch() + 1));
+        assertThat(logs.logs.get(id)).isNull();
+
+        apply(follower(0, List.of(2)).replicas(List.of(2)).directories(List.of(SECOND)));
+        apply(follower(0, List.of(2)).directories(replica.directories()));
+        assertThat(hosted("t", 0)).as("after it was removed and added again").isNotNull();
     }
 
     @Test
