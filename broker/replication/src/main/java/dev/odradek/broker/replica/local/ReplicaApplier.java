@@ -69,11 +69,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
 
     // Whether an image with the registration of this process has been applied.
     private boolean isRegistered;
-    // Partitions that were hosted until their log directory failed, with their topic IDs.
-    private final Map<TopicPartition, Uuid> lost = new HashMap<>();
-    // Those of them that have not been removed from this broker since. After a move, the image can
-    // still name their previous directory, in which they must not be created empty.
-    private final Set<TopicPartition> inFailedDirectory = new HashSet<>();
+    private final Map<TopicPartition, LostReplica> lost = new HashMap<>();
     // Partitions whose logs cannot be created yet. They wait for disk space, file descriptors, a
     // stalled disk, a leader or a restore.
     private final Set<TopicPartition> pendingCreation = new HashSet<>();
@@ -85,6 +81,12 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     // Partitions that are not served because their logs are unavailable. Other threads read the
     // size of this set.
     private final Set<TopicPartition> offline = ConcurrentHashMap.newKeySet();
+
+    /// A replica that this broker hosted until its log directory failed.
+    ///
+    /// @param isAssigned whether it has stayed assigned to this broker since. After a replica move,
+    ///   the image can still name its previous directory, in which it must not be created empty
+    private record LostReplica(Uuid topicId, boolean isAssigned) {}
 
     /// Supplies the log configuration of a topic.
     @FunctionalInterface
@@ -273,8 +275,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             if (hosted != null
                     && (logs.get(id) == null
                             || directory.path().equals(hosted.log().io().path()))) {
-                lost.put(id, hosted.topicId());
-                inFailedDirectory.add(id);
+                lost.put(id, new LostReplica(hosted.topicId(), true));
                 takeOffline(id);
             }
         }
@@ -309,7 +310,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
 
     private void close(TopicPartition id) {
         cancelPendingCreation(id);
-        inFailedDirectory.remove(id);
+        lost.computeIfPresent(id, (_, replica) -> new LostReplica(replica.topicId(), false));
         offline.remove(id);
         replicator.remove(id);
         Partition removed = partitions.remove(id);
@@ -412,7 +413,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         if (existing == null) {
             boolean isUnassigned =
                     assigned != null && DirectoryId.isReserved(assigned) && isNew(id, replica);
-            Uuid directory = inFailedDirectory.contains(id) ? DirectoryId.LOST : assigned;
+            LostReplica failed = lost.get(id);
+            Uuid directory = failed != null && failed.isAssigned() ? DirectoryId.LOST : assigned;
             existing =
                     changes.create(id, replica.topicId(), config, isUnassigned ? null : directory);
             if (existing == null) {
@@ -454,7 +456,10 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
 
     /// Whether this broker cannot have had a log for the replica before.
     private boolean isNew(TopicPartition id, LocalReplica replica) {
-        return started && replica.isNew() && !replica.topicId().equals(lost.get(id));
+        LostReplica failed = lost.get(id);
+        return started
+                && replica.isNew()
+                && (failed == null || !failed.topicId().equals(replica.topicId()));
     }
 
     /// Marks as stray the logs of partitions that are no longer assigned to this node, such as
