@@ -396,14 +396,7 @@ final class FollowedPartition {
                                 followed.truncateFullyAndStartAt(offset);
                                 return true;
                             }
-                            boolean isCut =
-                                    guard.isCompactedAway(leaderEpochEnd, sample)
-                                            ? followed.truncateTo(offset)
-                                            : guard.truncate(offset, leaderStart);
-                            if (isCut) {
-                                guard.onObeyed(leaderEpochEnd);
-                            }
-                            return isCut;
+                            return guard.obey(leaderEpochEnd, sample, offset, leaderStart);
                         });
         return changed != null && changed;
     }

@@ -81,19 +81,29 @@ final class TruncationGuard {
         return offset;
     }
 
+    /// Truncates the log at the divergence that the leader reports.
+    ///
+    /// @param sample a batch of the leader, or null
+    /// @return whether the log changed
+    boolean obey(EpochEndOffset report, @Nullable BatchId sample, long offset, long leaderStart) {
+        boolean isCut =
+                isCompactedAway(report, sample)
+                        ? partition.log().truncateTo(offset)
+                        : truncate(offset, leaderStart);
+        if (isCut) {
+            obeyed.add(report);
+            hasUncheckedTail = false;
+        }
+        return isCut;
+    }
+
     /// Whether compaction has removed the disputed records. A replica that has copied the log since
     /// does not know their epochs. A leader that had lost them would have reused their offsets.
-    boolean isCompactedAway(EpochEndOffset report, @Nullable BatchId sample) {
+    private boolean isCompactedAway(EpochEndOffset report, @Nullable BatchId sample) {
         PartitionLog followed = partition.log();
         return followed.config().compaction().enabled()
                 && sample != null
                 && Math.min(report.endOffset(), sample.baseOffset()) >= followed.highWatermark();
-    }
-
-    /// Notes that the log was truncated because of `report`.
-    void onObeyed(EpochEndOffset report) {
-        obeyed.add(report);
-        hasUncheckedTail = false;
     }
 
     private boolean hasObeyed(EpochEndOffset report) {

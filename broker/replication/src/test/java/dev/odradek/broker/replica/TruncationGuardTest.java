@@ -82,7 +82,7 @@ class TruncationGuardTest {
         log().highWatermark(3);
         cluster.replica(2, 0).log().maintenance().skipTo(3);
 
-        failOver(LeaderRecoveryState.RECOVERED);
+        failOver(LeaderRecoveryState.RECOVERED, 5);
 
         assertThat(keptFiles()).hasSize(disputes);
         assertThat(alerts()).isEqualTo(disputes);
@@ -127,11 +127,15 @@ class TruncationGuardTest {
                 .isOne();
         assertThat(guard.areEpochsRefuted()).isFalse();
 
-        guard.onObeyed(report);
+        assertThat(guard.obey(report, null, 1, 0)).isTrue();
         assertThat(guard.areEpochsRefuted()).isTrue();
     }
 
     private void failOver(LeaderRecoveryState state) {
+        failOver(state, 3);
+    }
+
+    private void failOver(LeaderRecoveryState state, long expectedHighWatermark) {
         cluster.publish(ReplicaCluster.change(0, 2, 2).leaderRecoveryState(state.code()));
         cluster.tasks.runDue();
         cluster.append(2, 0, "b");
@@ -139,7 +143,7 @@ class TruncationGuardTest {
         cluster.unreachable.clear();
         cluster.tasks.runForMs(3_000);
         assertThat(cluster.registration(0).isr()).contains(1);
-        assertThat(log().highWatermark()).isEqualTo(cluster.logEndOffset(2, 0));
+        assertThat(log().highWatermark()).isEqualTo(expectedHighWatermark);
     }
 
     private PartitionLog log() {
