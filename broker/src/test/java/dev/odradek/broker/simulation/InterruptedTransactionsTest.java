@@ -384,10 +384,7 @@ class InterruptedTransactionsTest extends SettingsFixture {
     @Test
     void abortWaitsLongerForACheckThatIsOnlySlow() {
         Application application =
-                begin(
-                                true,
-                                3,
-                                "request.timeout.ms=600000 socket.connection.setup.timeout.ms=600000 socket.connection.setup.timeout.max.ms=600000 broker.session.timeout.ms=600000")
+                begin(true, 3, "request.timeout.ms=600000 broker.session.timeout.ms=600000")
                         .write(TOPIC);
         node(partition(STATE).leader()).machine.process().pause();
         WriteTxnMarkersRequest request = markerThatSkipsAnEpoch(application, false);

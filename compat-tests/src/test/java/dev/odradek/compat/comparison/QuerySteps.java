@@ -94,19 +94,18 @@ final class QuerySteps {
 
     /// Kafka searches only one segment, and can therefore miss the records of later ones.
     private boolean exemptsSearch(Log log, Request request, long timestamp) {
-        boolean findsNothing =
-                (timestamp >= 0 || timestamp == MAX_TIMESTAMP)
-                        && clusters.sides().kafka().call(request).findPath("timestamp").asLong()
-                                < 0;
-        return findsNothing
-                && (comparison.exempts(
-                                Exemption.SEARCHED_WITHOUT_TIMESTAMPS,
-                                new UntimedRecords(log).fillSegment())
-                        || comparison.exempts(
-                                Exemption.SEARCHED_DELETED_RECORDS,
-                                log.startOffset() > 0
-                                        && timestamp >= 0
-                                        && timestamp < Long.MAX_VALUE));
+        if (timestamp < 0 && timestamp != MAX_TIMESTAMP) {
+            return false;
+        }
+        boolean isUntimed = new UntimedRecords(log).fillSegment();
+        boolean hasDeletedRecords =
+                log.startOffset() > 0 && timestamp >= 0 && timestamp < Long.MAX_VALUE;
+        return (isUntimed || hasDeletedRecords)
+                && comparison.exempts(
+                        isUntimed
+                                ? Exemption.SEARCHED_WITHOUT_TIMESTAMPS
+                                : Exemption.SEARCHED_DELETED_RECORDS,
+                        clusters.sides().kafka().call(request).findPath("timestamp").asLong() < 0);
     }
 
     /// Masks append times and the timestamps of markers. No record's timestamp is that recent.
