@@ -61,7 +61,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- Maven may run on an older Java, and then forks the tools of JDK 25. The profile `checks` overrides both. -->
+    <!-- Maven may run on an older Java, and then forks the tools of JDK 25. The profile `jdk-25` overrides both. -->
     <toolchain.phase>validate</toolchain.phase>
     <java.executable>java</java.executable>
 
@@ -208,14 +208,30 @@
             <release>${maven.compiler.release}</release>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-path</arg>
-              <arg>-Werror</arg>
               <!-- A forked javac is too short-lived for the C2 compiler. Disabling C2 halves the build time. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <!-- Its launcher starts with a heap of 8 MB, and growing that takes a seventh of the time. -->
               <arg>-J-Xms384m</arg>
+              <!-- See .mvn/javac-cache.sh. The JVM ignores a cache that is missing, or that another JDK has created. -->
+              <arg>-J-XX:AOTCache=${maven.multiModuleProjectDirectory}/target/javac.aot</arg>
+              <arg>-J-Xlog:disable</arg>
             </compilerArgs>
+          </configuration>
+        </plugin>
+        <!-- Fix the format with `JAVA_HOME=<jdk 25> mvn spotless:apply`. -->
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <includes><include>src/*/java/**/*.java</include></includes>
+              <googleJavaFormat>
+                <version>${google-java-format.version}</version>
+                <style>AOSP</style>
+              </googleJavaFormat>
+            </java>
           </configuration>
         </plugin>
         <plugin>
@@ -342,10 +358,9 @@
   </build>
 
   <profiles>
-    <!-- If Maven itself runs on JDK 25, it checks format, lint and nullness. It then compiles in its own JVM, to which
-         .mvn/jvm.config opens the compiler. Fix the format with `JAVA_HOME=<jdk 25> mvn spotless:apply`. -->
+    <!-- If Maven itself runs on JDK 25, it compiles all modules in its own JVM, which is much faster. -->
     <profile>
-      <id>checks</id>
+      <id>jdk-25</id>
       <activation>
         <jdk>[25,)</jdk>
         <file><exists>${java.home}/bin/javac</exists></file>
@@ -354,6 +369,16 @@
         <toolchain.phase>none</toolchain.phase>
         <java.executable>${java.home}/bin/java</java.executable>
       </properties>
+    </profile>
+    <!-- Checks lint, nullness and the declared dependencies, which doubles the compile time. Maven must run on JDK 25, whose
+         compiler .mvn/jvm.config opens. .ci/run selects this profile, and .ci/check marks the modules that need it. -->
+    <profile>
+      <id>checks</id>
+      <activation>
+        <property><name>changed.only</name></property>
+        <file><exists>${basedir}/target/changed</exists></file>
+      </activation>
+      <properties><mdep.analyze.skip>false</mdep.analyze.skip></properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -362,6 +387,8 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs combine.children="append">
+                  <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-path</arg>
+                  <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:NullAway:ERROR -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:DefaultCharset:ERROR -Xep:ReferenceEquality:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:StreamResourceLeak:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:WaitNotInLoop:ERROR -Xep:Finally:ERROR -Xep:EqualsGetClass:ERROR -Xep:OperatorPrecedence:ERROR -Xep:UnnecessaryParentheses:OFF</arg>
@@ -374,62 +401,7 @@
             </plugin>
           </plugins>
         </pluginManagement>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <includes><include>src/*/java/**/*.java</include></includes>
-                <googleJavaFormat>
-                  <version>${google-java-format.version}</version>
-                  <style>AOSP</style>
-                </googleJavaFormat>
-              </java>
-            </configuration>
-            <executions>
-              <execution><id>check-format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
-            </executions>
-          </plugin>
-        </plugins>
       </build>
-    </profile>
-    <!-- For builds that are only run, not developed: the static checks take half of the compile time. It also
-         applies to the modules that .ci/check has not marked as changed. -->
-    <profile>
-      <id>without-checks</id>
-      <activation>
-        <property><name>changed.only</name></property>
-        <file><missing>${basedir}/target/changed</missing></file>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-Xms384m</arg>
-                </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <!-- The modules that .ci/check has marked as changed. -->
-    <profile>
-      <id>changed</id>
-      <activation>
-        <property><name>changed.only</name></property>
-        <file><exists>${basedir}/target/changed</exists></file>
-      </activation>
-      <properties><mdep.analyze.skip>false</mdep.analyze.skip></properties>
     </profile>
     <!-- Adds what only a release has. package/release.sh selects it. -->
     <profile>

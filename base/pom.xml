@@ -30,6 +30,23 @@
 
   <build>
     <plugins>
+      <!-- This module is compiled first, so its sources train the compiler's AOT cache. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>cache-the-compiler</id>
+            <phase>${toolchain.phase}</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>bash</executable>
+              <addOutputToClasspath>false</addOutputToClasspath>
+              <arguments><argument>${project.basedir}/../.mvn/javac-cache.sh</argument><classpath/></arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

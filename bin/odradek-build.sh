@@ -61,7 +61,7 @@ odradek_maven() {
   shift 3
   odradek_jdk_workaround "$jdk"
   (cd "$home" && odradek_unselect_collector && JAVA_HOME=$jdk MAVEN_OPTS="$workaround $options" \
-    exec mvn -B -ntp -T2 -Pwithout-checks -Dmaven.test.skip=true "$@") >"$log" 2>&1 8>&- &
+    exec mvn -B -ntp -T2 -Dmaven.test.skip=true "$@") >"$log" 2>&1 8>&- &
   pid=$!
   trap 'kill "$pid" 2>/dev/null; exit 130' INT TERM
   while kill -0 "$pid" 2>/dev/null; do

@@ -39,7 +39,7 @@ build='
   if [ ! -e VERSION ]; then
     echo "Building Odradek, which takes a few minutes"
     apt-get install -y -qq --no-install-recommends maven >/dev/null
-    mvn -B -ntp -q -Pwithout-checks -pl package -am -Dmaven.test.skip -Dmdep.analyze.skip -Dspotless.check.skip package
+    mvn -B -ntp -q -pl package -am -Dmaven.test.skip -Dmdep.analyze.skip package
   fi
   package/image.sh
   cat package/target/odradek-*-image.tar >&3'

@@ -32,7 +32,7 @@ git -C "$sources" archive HEAD | tar -x -C "$work/sources"
 (
   cd "$work/sources"
   echo "Building commit $commit, which takes a few minutes"
-  mvn -B -ntp -Prelease,without-checks -pl package,testing -am -Dmaven.test.skip -Dmdep.analyze.skip -Dspotless.check.skip \
+  mvn -B -ntp -Prelease -pl package,testing -am -Dmaven.test.skip -Dmdep.analyze.skip \
     -Dmaven.install.skip -DaltDeploymentRepository=release::file:target/maven deploy >"$work/build.log" 2>&1 ||
     { tail -n 40 "$work/build.log" >&2 && fail "the build failed"; }
 

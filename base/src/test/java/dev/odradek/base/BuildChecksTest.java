@@ -140,7 +140,10 @@ class BuildChecksTest {
         NodeList args = document.getElementsByTagName("arg");
         for (int i = 0; i < args.getLength(); i++) {
             if (((Element) args.item(i).getParentNode()).getTagName().equals("compilerArgs")) {
-                arguments.add(args.item(i).getTextContent());
+                arguments.add(
+                        args.item(i)
+                                .getTextContent()
+                                .replace("${maven.multiModuleProjectDirectory}", ".."));
             }
         }
         if (arguments.isEmpty()) {

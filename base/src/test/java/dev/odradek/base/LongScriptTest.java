@@ -27,7 +27,7 @@ class LongScriptTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern PROPERTY = Pattern.compile("-D([\\w.]+)");
     private static final Pattern MAVEN_PROPERTY =
-            Pattern.compile("test|skipTests|(maven|spotless|surefire)\\..*");
+            Pattern.compile("test|skipTests|(maven|surefire)\\..*");
     private static final Pattern TESTS = Pattern.compile("-Dtest=(\\S+)");
     private static final Pattern SIMULATION_MODE = Pattern.compile("\\.sh (--\\w+) FROM");
     private static final Pattern LONG_FORM = Pattern.compile("Seeds\\.forEach|\"thorough\"");
