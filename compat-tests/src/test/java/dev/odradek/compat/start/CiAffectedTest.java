@@ -13,7 +13,7 @@ class CiAffectedTest {
     @Test
     void productChangeSelectsItsModuleAndTheSimulation() {
         assertThat(planFor("log/src/main/java/dev/odradek/log/PartitionLog.java"))
-                .contains("main log", "tests log", "product", "CleanerTest")
+                .contains("main log", "tests log", "product", "simulate", "CleanerTest")
                 .contains("ArchitectureTest", "LoggerNamesTest", "SettingReadersTest", "ManualTest")
                 .doesNotContain("ServerTest", "QuickStartIT");
     }
