@@ -1,7 +1,7 @@
 package dev.odradek.broker.check;
 
 import dev.odradek.base.json.Json;
-import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.wire.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package dev.odradek.broker.check;
 
 import dev.odradek.broker.check.Finding.Area;
 import dev.odradek.broker.check.Finding.Kind;
-import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.wire.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package dev.odradek.broker.verify;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.json.JsonObject;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.odradek.broker.verify;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.verify.Finding.Kind;
+import dev.odradek.wire.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
 

@@ -7,9 +7,9 @@ import dev.odradek.broker.access.LoginMethod;
 import dev.odradek.broker.access.LoginOptions;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.net.http.HttpPages.Request;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.json.JsonObject;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.odradek.broker.console;
 
 import dev.odradek.broker.console.json.ConsoleException;
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.json.JsonObject;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.odradek.broker.console.api;
 
 import dev.odradek.broker.config.SecurityProtocol;
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
+import dev.odradek.wire.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -2,9 +2,9 @@ package dev.odradek.broker.console.api;
 
 import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.json.Input;
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ResourceType;
+import dev.odradek.wire.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -2,11 +2,11 @@ package dev.odradek.broker.console.cluster;
 
 import dev.odradek.broker.console.cluster.GroupBatches.Source;
 import dev.odradek.broker.console.cluster.GroupListing.Item;
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.groups.consumer.EmbeddedProtocol;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.coordinator.ConsumerProtocolAssignment;
+import dev.odradek.wire.json.JsonObject;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ConsumerGroupDescribeRequest;
 import dev.odradek.wire.message.ConsumerGroupDescribeResponse;

@@ -1,5 +1,6 @@
 package dev.odradek.broker.console.json;
 
+import dev.odradek.wire.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;

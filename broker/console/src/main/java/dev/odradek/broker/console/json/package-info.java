@@ -1,4 +1,4 @@
-/// The JSON of the console API: request input, response objects, paging and errors.
+/// The JSON of the console API: request input, paging and errors.
 @NullMarked
 package dev.odradek.broker.console.json;
 

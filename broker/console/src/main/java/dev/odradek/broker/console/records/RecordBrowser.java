@@ -3,7 +3,7 @@ package dev.odradek.broker.console.records;
 import dev.odradek.broker.console.decode.Decoding;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
-import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.wire.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

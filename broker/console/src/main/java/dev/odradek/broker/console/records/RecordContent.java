@@ -1,6 +1,6 @@
 package dev.odradek.broker.console.records;
 
-import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.wire.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

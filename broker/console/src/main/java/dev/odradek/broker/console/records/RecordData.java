@@ -3,7 +3,7 @@ package dev.odradek.broker.console.records;
 import dev.odradek.broker.console.decode.Decoded;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
-import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.wire.json.JsonObject;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;

@@ -3,8 +3,8 @@ package dev.odradek.broker.console.records;
 import dev.odradek.broker.console.decode.Decoding;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.json.JsonObject;
 import java.util.List;
 
 /// Reads one record without truncating it.

@@ -1,7 +1,7 @@
 package dev.odradek.broker.console.records;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.wire.compress.Compression;
+import dev.odradek.wire.json.JsonObject;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -4,10 +4,10 @@ import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.Subjects;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.LocalRegistry;
 import dev.odradek.broker.format.SchemaTag;
+import dev.odradek.wire.json.JsonObject;
 import java.util.List;
 
 /// Encodes JSON as Confluent's serializers do, with the latest schema of `<topic>-key` or

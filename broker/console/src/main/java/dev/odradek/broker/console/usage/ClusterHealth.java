@@ -1,6 +1,5 @@
 package dev.odradek.broker.console.usage;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeProblem.Kind;
 import dev.odradek.broker.node.NodeReport;
@@ -9,6 +8,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ControllerRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.odradek.broker.console.usage;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.node.NodeReport;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.VersionRange;
+import dev.odradek.wire.json.JsonObject;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package dev.odradek.broker.console.usage;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.node.NodeReport;
 import dev.odradek.broker.replica.usage.Rates;
 import dev.odradek.broker.replica.usage.TrafficHistory;
 import dev.odradek.broker.replica.usage.UsageReport;
+import dev.odradek.wire.json.JsonObject;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package dev.odradek.broker.console.usage;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.replica.usage.Rates;
 import dev.odradek.broker.replica.usage.UsageReport;
 import dev.odradek.broker.replica.usage.UsageReport.Remote;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.json.JsonObject;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.odradek.broker.console.usage;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.replica.usage.Rates;
 import dev.odradek.broker.replica.usage.TrafficHistory;
+import dev.odradek.wire.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

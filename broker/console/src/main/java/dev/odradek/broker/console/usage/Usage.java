@@ -1,9 +1,9 @@
 package dev.odradek.broker.console.usage;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.broker.replica.usage.Rates;
 import dev.odradek.broker.replica.usage.UsageReport.Remote;
+import dev.odradek.wire.json.JsonObject;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

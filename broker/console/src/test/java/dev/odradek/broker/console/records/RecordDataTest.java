@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import dev.odradek.broker.console.decode.Decoded;
-import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.wire.json.JsonObject;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

@@ -2,9 +2,9 @@ package dev.odradek.broker.console.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.replica.usage.TrafficHistory;
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
+import dev.odradek.wire.json.JsonObject;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -1,12 +1,11 @@
-package dev.odradek.broker.console.json;
+package dev.odradek.wire.json;
 
-import dev.odradek.wire.json.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON response or a part of one, with its fields in insertion order. Values are strings,
-/// numbers, booleans, lists, nested objects or null.
+/// A JSON object to be written, with its fields in insertion order. Values are strings, numbers,
+/// booleans, lists, nested objects or null.
 public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
     private static final long serialVersionUID = 1;
 
