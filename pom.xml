@@ -44,8 +44,9 @@
     <module>broker/schema</module>
     <module>broker/registry</module>
     <module>broker/plugin</module>
-    <module>broker/mirror</module>
     <module>broker</module>
+    <module>commands/mirror</module>
+    <module>commands</module>
     <module>testing</module>
     <module>tools</module>
     <module>package</module>

@@ -5,8 +5,8 @@
 
 # The other scripts source this file:
 #
-#   odradek_build <home> <jdk>           builds the broker unless its jar exists, and logs to target/build.log; on failure,
-#                                        prints one line to standard output and returns 1
+#   odradek_build <home> <jdk> [class]   builds the broker and the commands unless the jars of this main class exist, and logs
+#                                        to target/build.log; on failure, prints one line to standard output and returns 1
 #   odradek_fetch_tools <home> <jdk>     does the same for the jars of Kafka's tools, which Maven downloads
 #   odradek_use_cache <cache> <jdk>      adds an AOT cache to the options in `jvm` if the cache is valid
 #   odradek_create_caches <home> <jdk>   creates missing or outdated AOT caches for the broker and the tools, unless another
@@ -80,8 +80,8 @@ odradek_maven() {
 }
 
 odradek_build() {
-  local home=$1 jdk=$2 log=$1/target/build.log start=$SECONDS
-  odradek_is_built "$home" && return 0
+  local home=$1 jdk=$2 class=${3:-} log=$1/target/build.log start=$SECONDS
+  odradek_is_built "$home" "$class" && return 0
   command -v mvn >/dev/null || {
     echo "Odradek is not built yet and mvn is not on PATH: install Maven 3.8 or later, then try again"
     return 1
@@ -92,9 +92,9 @@ odradek_build() {
     return 1
   fi
   if command -v flock >/dev/null; then flock 8; fi
-  if ! odradek_is_built "$home"; then
+  if ! odradek_is_built "$home" "$class"; then
     [ -t 1 ] || echo "Building Odradek for first use; see $log"
-    if ! odradek_maven "$home" "$jdk" "$log" -pl broker -am package || ! odradek_is_built "$home"; then
+    if ! odradek_maven "$home" "$jdk" "$log" -pl commands -am package || ! odradek_is_built "$home" "$class"; then
       exec 8>&-
       echo "Failed to build Odradek: $(grep -m1 '^\[ERROR\]' "$log" | cut -c1-200); see $log"
       return 1

@@ -18,7 +18,8 @@ done
 [[ $script == */* ]] || script=./$script
 . "${script%/*}/odradek-common.sh"
 base_dir=$(odradek_home "$script")
-odradek_program_help "$base_dir" "$script" dev.odradek.broker.check.CheckTool "$@"
+main_class=dev.odradek.broker.check.CheckTool
+odradek_program_help "$base_dir" "$script" $main_class "$@"
 . "$base_dir/bin/odradek-jdk.sh"
 . "$base_dir/bin/odradek-build.sh"
 odradek_libraries "$base_dir"
@@ -42,7 +43,7 @@ fail() {
 }
 
 jdk=$(odradek_find_jdk 2>&1) || fail "$jdk"
-odradek_build "$base_dir" "$jdk" >&2 || fail "Odradek could not be built; see the message on standard error"
+odradek_build "$base_dir" "$jdk" $main_class >&2 || fail "Odradek could not be built; see the message on standard error"
 if [[ $arguments == *" --bootstrap-"* ]]; then
   odradek_fetch_tools "$base_dir" "$jdk" >&2 || fail "Apache Kafka's admin client is missing; see the message on standard error"
 fi
@@ -50,9 +51,7 @@ fi
 # If memory runs out, Linux would otherwise kill the largest process, which is the running node. Child processes inherit this.
 { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
 
-class_path=
-for jar in "$broker_folder"/odradek-broker-*.jar "$broker_folder"/lib/*.jar; do class_path+=${class_path:+:}$jar; done
-
+odradek_class_path $main_class
 odradek_jdk_workaround "$jdk"
 # The tool receives the command of a real start. It must not run with the node's options itself.
 # shellcheck disable=SC2086
@@ -62,5 +61,5 @@ odradek_jdk_workaround "$jdk"
     unset "$variable"
   done
   exec "$jdk/bin/java" $workaround -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -cp "$class_path" \
-    dev.odradek.broker.check.CheckTool "$@"
+    $main_class "$@"
 }

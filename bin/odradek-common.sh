@@ -3,10 +3,13 @@
 # Process and directory helpers for Linux (including Alpine) and macOS. The other scripts source this file.
 #
 #   odradek_home <script>            prints the installation directory, given a script path that is not a symbolic link
-#   odradek_libraries <home>         sets `broker_folder`, `s3_folder`, `schema_folder` and `tools_folder` to the directories
-#                                    with the jars of the broker, its S3 client, its Avro and Protobuf decoders and Kafka's
-#                                    tools, and `build_folder` to the directory of the build lock and log
-#   odradek_is_built <home>          returns whether the broker's jar exists
+#   odradek_libraries <home>         sets `broker_folder`, `s3_folder`, `schema_folder`, `commands_folder` and `tools_folder` to
+#                                    the directories with the jars of the broker, its S3 client, its Avro and Protobuf
+#                                    decoders, Odradek's commands and Kafka's tools, and `build_folder` to the directory of
+#                                    the build lock and log
+#   odradek_is_command <class>       returns whether a main class is in the jars of the commands
+#   odradek_is_built <home> [class]  returns whether the jars exist that this main class needs, by default a node
+#   odradek_class_path <class>       sets `class_path` to these jars
 #   odradek_usage <script>           prints the comment at the top of a script
 #   odradek_help_or_version <home> <script> <argument>...
 #                                    prints the usage or the version and exits, if an argument requests it
@@ -38,18 +41,32 @@ odradek_libraries() {
   if [ -d "$1/libs/broker" ]; then
     # This is an installed package.
     broker_folder=$1/libs/broker s3_folder=$1/libs/s3 schema_folder=$1/libs/schema
-    tools_folder=$1/libs/tools build_folder=$1/libs
+    commands_folder=$1/libs/commands tools_folder=$1/libs/tools build_folder=$1/libs
   else
     broker_folder=$1/broker/target s3_folder=$1/broker/s3/target schema_folder=$1/broker/schema/target
-    tools_folder=$1/tools/target build_folder=$1/target
+    commands_folder=$1/commands/target tools_folder=$1/tools/target build_folder=$1/target
   fi
 }
 
+odradek_is_command() {
+  [[ $1 =~ ^dev\.odradek\.broker\.(check|kubernetes|mirror|restore|verify)\. ]]
+}
+
 odradek_is_built() {
-  local jar
+  local jar_files
   odradek_libraries "$1"
-  for jar in "$broker_folder"/odradek-broker-*.jar; do [ -e "$jar" ] && return 0; done
-  return 1
+  jar_files=("$broker_folder"/odradek-broker-*.jar)
+  [ -e "${jar_files[0]}" ] || return 1
+  jar_files=("$commands_folder"/odradek-commands-*.jar)
+  ! odradek_is_command "${2:-}" || [ -e "${jar_files[0]}" ]
+}
+
+# The order is fixed, because the AOT cache is valid only for a class path that starts with the broker's jars.
+odradek_class_path() {
+  local jar jar_files=("$broker_folder"/odradek-broker-*.jar "$broker_folder"/lib/*.jar)
+  if odradek_is_command "$1"; then jar_files+=("$commands_folder"/odradek-commands-*.jar "$commands_folder"/lib/*.jar); fi
+  class_path=
+  for jar in "${jar_files[@]}"; do class_path+=${class_path:+:}$jar; done
 }
 
 odradek_usage() {
@@ -78,7 +95,7 @@ odradek_help_or_version() {
 odradek_program_help() {
   local argument before=()
   for argument in "${@:4}"; do
-    if [[ $argument == -h || $argument == --help ]] && odradek_is_built "$1"; then
+    if [[ $argument == -h || $argument == --help ]] && odradek_is_built "$1" "$3"; then
       odradek_unset_node_options
       exec "$1/bin/kafka-run-class.sh" "$3" "${before[@]}" --help
     fi

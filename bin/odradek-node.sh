@@ -1,15 +1,16 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables are shared with the script that sources this one
-# Sourced by kafka-run-class.sh: sets the class path and JVM options for a node and the other classes in the broker's jars.
+# Sourced by kafka-run-class.sh: sets the class path and JVM options for a node and for Odradek's commands.
 
 jdk=$(odradek_find_jdk 2>&1) || { echo "$jdk"; exit 1; }
-odradek_build "$base_dir" "$jdk" || exit 1
+# odradek-check.sh runs its own class with the command line that a dry run prints.
+run_class=$main_class
+[ "$dry_run" = false ] || run_class=dev.odradek.broker.check.NodeCheck
+odradek_build "$base_dir" "$jdk" "$run_class" || exit 1
 # Only a quick start creates the optional AOT caches. A regular start should not wait for them.
 case " $* " in *" --quick-start "*) odradek_create_caches "$base_dir" "$jdk" ;; esac
 
-# The order is fixed, because the AOT cache is valid only for this class path.
-class_path=
-for jar in "$broker_folder"/odradek-broker-*.jar "$broker_folder"/lib/*.jar; do class_path+=${class_path:+:}$jar; done
+odradek_class_path "$run_class"
 
 # useNativeAccessorOnly avoids generating bytecode for reflection at startup. No hot path uses reflection.
 jvm=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djdk.reflect.useNativeAccessorOnly=true)

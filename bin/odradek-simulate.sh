@@ -78,7 +78,7 @@ if [ $# -lt 2 ] && [ "${1:-}" != --bugs ]; then
     exit 2
 fi
 classes=$module/target/test-classes
-for each in base sim wire log raft groups broker; do
+for each in base sim wire log raft groups broker commands/mirror; do
     classes+=:$each/target/classes
 done
 # The modules of the broker, and their test fixtures.

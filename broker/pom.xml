@@ -24,7 +24,6 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-plugin</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-registry</artifactId></dependency>
-    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-mirror</artifactId></dependency>
     <dependency><groupId>net.sourceforge.argparse4j</groupId><artifactId>argparse4j</artifactId></dependency>
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><scope>runtime</scope></dependency>
@@ -53,6 +52,18 @@
 
   <build>
     <plugins>
+      <!-- The scripts would take a jar beside the broker's for a part of it. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><outputDirectory>${project.build.directory}/fixtures</outputDirectory></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The commit is a resource of this module, so that a new commit compiles nothing again. See BuildCommit. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -120,10 +120,11 @@ libraries=$(find "$package/libs" -name '*.jar' ! -name 'odradek-*' -printf '%P %
 libraries+=$(sha256sum "$package"/libs/*/lib/odradek-*.jar | cut -c1-64)
 if begin_layer libraries "$libraries"; then
   tree=$work/libraries/$home/libs
-  mkdir -p "$tree"/{broker,s3,schema,tools}
+  mkdir -p "$tree"/{broker,s3,schema,commands,tools}
   cp -Rp "$package"/libs/broker/{lib,native} "$tree/broker"
   cp -Rp "$package"/libs/s3/lib "$tree/s3"
   cp -Rp "$package"/libs/schema/lib "$tree/schema"
+  cp -Rp "$package"/libs/commands/lib "$tree/commands"
   cp -Rp "$package"/libs/tools/{lib,connect,trogdor} "$tree/tools"
   cp -p "$package"/libs/*.jar "$tree"
   # shellcheck disable=SC2154 # odradek_machine sets it
@@ -146,7 +147,7 @@ if begin_layer odradek "$jars $scripts $modules $(cat "$jdk/release") $libraries
   mkdir -p "$tree/logs" "$root"/{usr/bin,var/lib/kafka/data,bitnami/kafka/data,opt/bitnami,mnt/shared/config,etc/kafka/secrets}
   cp -Rp "$package"/{bin,config,LICENSE,*NOTICE*,VERSION} "$tree"
   cp -Rpl "$work/libraries/$home/libs" "$tree"
-  for part in broker s3 schema tools; do cp -p "$package/libs/$part"/odradek-*.jar "$tree/libs/$part"; done
+  for part in broker s3 schema commands tools; do cp -p "$package/libs/$part"/odradek-*.jar "$tree/libs/$part"; done
   cp -p "$package/libs/tools/libraries.txt" "$tree/libs/tools"
   # AOT caches are valid for one Java build only, so they are created again with the image's runtime.
   JAVA_HOME=$java "$tree/bin/odradek-build.sh"

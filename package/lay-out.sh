@@ -10,7 +10,7 @@ debian=$PWD/package/target/debian
 
 # The packages of an earlier version would remain beside the new ones.
 rm -rf package/target/archive "$debian" package/target/odradek*.{tgz,tar,deb,changes}
-mkdir -p "$home"/{bin,config,libs/broker,libs/s3,libs/schema,libs/tools}
+mkdir -p "$home"/{bin,config,libs/broker,libs/s3,libs/schema,libs/commands,libs/tools}
 
 # The simulation and benchmark scripts need the sources, so they are not packaged.
 for script in bin/*; do
@@ -29,6 +29,7 @@ cp -R broker/target/lib broker/target/native "$home/libs/broker"
 rm -rf "$home/libs/broker/native/unpacked"
 cp -R broker/s3/target/odradek-broker-s3-"$version".jar broker/s3/target/lib "$home/libs/s3"
 cp -R broker/schema/target/odradek-broker-schema-"$version".jar broker/schema/target/lib "$home/libs/schema"
+cp -R commands/target/odradek-commands-"$version".jar commands/target/lib "$home/libs/commands"
 cp tools/target/odradek-tools-"$version".jar tools/target/libraries.txt "$home/libs/tools"
 cp -R tools/target/{lib,connect,trogdor} "$home/libs/tools"
 cp tools/target/plugins/*.jar "$home/libs"

@@ -19,7 +19,7 @@
   <dependencies>
     <!-- These modules must be built first, because their output is packaged. -->
     <dependency>
-      <groupId>dev.odradek</groupId><artifactId>odradek-broker</artifactId><version>${project.version}</version>
+      <groupId>dev.odradek</groupId><artifactId>odradek-commands</artifactId><version>${project.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>

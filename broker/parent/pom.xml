@@ -10,7 +10,7 @@
   </parent>
   <artifactId>odradek-broker-parent</artifactId>
   <packaging>pom</packaging>
-  <name>Odradek broker/parent: the build settings of the broker's modules</name>
+  <name>Odradek broker/parent: the build settings of the broker's modules and their users</name>
 
   <properties>
     <!-- The broker/ directory. -->
@@ -39,8 +39,9 @@
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-schema</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-registry</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-mirror</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-plugin</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.odradek</groupId><artifactId>odradek-commands-mirror</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.odradek</groupId><artifactId>odradek-commands</artifactId><version>${project.version}</version></dependency>
 
       <!-- Test fixtures for dependent modules. -->
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
@@ -53,6 +54,7 @@
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>
   </dependencyManagement>
 

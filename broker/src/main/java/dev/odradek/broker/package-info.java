@@ -5,11 +5,10 @@
 ///
 /// | sub-package | content |
 /// | --- | --- |
-/// | `check` | the check before a replacement, which rehearses a start |
 /// | `storage` | the storage tool, and the directory checks at startup |
 /// | `training` | the training run that creates the JVM's ahead-of-time cache |
 ///
-/// The other sub-packages are in the Maven modules under `broker/`; see
+/// The other sub-packages are in the Maven modules under `broker/` and `commands/`; see
 /// `docs/internals/architecture.md`.
 ///
 /// Threads: startup runs on the main thread and shutdown in the shutdown hook; everything else runs

@@ -6,10 +6,14 @@
     <groupId>dev.odradek</groupId>
     <artifactId>odradek-broker-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../parent/pom.xml</relativePath>
+    <relativePath>../../broker/parent/pom.xml</relativePath>
   </parent>
-  <artifactId>odradek-broker-mirror</artifactId>
-  <name>Odradek broker/mirror: copies another cluster with the same offsets</name>
+  <artifactId>odradek-commands-mirror</artifactId>
+  <name>Odradek commands/mirror: copies another cluster with the same offsets</name>
+
+  <properties>
+    <broker.folder>${project.basedir}/../../broker</broker.folder>
+  </properties>
 
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId></dependency>
