@@ -48,7 +48,7 @@ final class BalancerOperator {
         set("bytes.per.second", random.nextInt(2_000, 12_000));
         set("frozen.ms", any(List.of(0, 1_500, 1_500, 1_500, 3_000)));
         if (random.nextInt(4) == 0) {
-            set("exclude", Topics.NAMES.get(1));
+            set("exclude", ClusterPlan.TOPICS.get(1));
         }
         sendSettings();
         scheduleChange(random.nextLong(1_500, 10_000));

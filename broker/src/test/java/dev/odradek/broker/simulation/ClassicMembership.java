@@ -111,7 +111,7 @@ final class ClassicMembership implements GroupMember.Membership {
         return new JoinGroupRequest()
                 .groupId(member.groupId())
                 .memberId(memberId)
-                .sessionTimeoutMs(GroupMember.SESSION_MS)
+                .sessionTimeoutMs(ClusterPlan.GROUP_SESSION_MS)
                 .rebalanceTimeoutMs(GroupMember.REBALANCE_MS)
                 .protocolType(PROTOCOL_TYPE)
                 .protocols(

@@ -30,8 +30,7 @@ record ClientBatch(
     }
 
     ProduceRequest request(TopicPartition partition, Uuid topicId, long timestampMs) {
-        BufferedRecords records =
-                records(timestampMs, partition.equals(CompactionWorkload.PARTITION));
+        BufferedRecords records = records(timestampMs, partition.equals(CompactedTopic.PARTITION));
         return new ProduceRequest()
                 .transactionalId(transactionalId)
                 .acks(ACKS_ALL)
@@ -61,8 +60,8 @@ record ClientBatch(
                 long value = firstValue + i;
                 builder.append(
                         timestampMs,
-                        hasKeys ? Unpooled.copyLong(CompactionWorkload.keyOf(value)) : null,
-                        hasKeys && CompactionWorkload.isTombstone(value)
+                        hasKeys ? Unpooled.copyLong(CompactedTopic.keyOf(value)) : null,
+                        hasKeys && CompactedTopic.isTombstone(value)
                                 ? null
                                 : Unpooled.copyLong(value));
             }

@@ -166,7 +166,7 @@ final class ClusterAdmin {
 
     /// Announces the partitions that were added by requests whose responses were lost.
     void findAddedPartitions(ClusterImage image) {
-        for (String name : Topics.NAMES) {
+        for (String name : ClusterPlan.TOPICS) {
             if (image.topics().topic(name) instanceof TopicImage topic
                     && partitionCounts.get(name) instanceof Integer known
                     && known < topic.partitions().size()) {
@@ -313,7 +313,7 @@ final class ClusterAdmin {
 
     private void grow(String name) {
         int count = requireNonNull(partitionCounts.get(name)) + 1;
-        if (count > MAX_PARTITIONS || !Topics.NAMES.contains(name)) {
+        if (count > MAX_PARTITIONS || !ClusterPlan.TOPICS.contains(name)) {
             return;
         }
         requestedCounts.merge(name, count, Math::max);

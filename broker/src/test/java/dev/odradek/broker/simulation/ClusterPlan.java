@@ -23,6 +23,15 @@ record ClusterPlan(
         int minIsr,
         boolean flushes,
         int maxLagMs) {
+    /// The topics that the workloads share. A run has one or more of them.
+    static final List<String> TOPICS = List.of("topic0", "topic1", "topic2");
+
+    /// Begins the names of mirrored topics, whose offsets may have gaps.
+    static final String MIRROR_PREFIX = "mirrored-";
+
+    static final int GROUP_SESSION_MS = 6_000;
+    static final int SHARE_LOCK_MS = 5_000;
+    static final int SHARE_MAX_DELIVERIES = 5;
     static final int BROKER_PORT = 9092;
     private static final int CONTROLLER_PORT = 9093;
 
@@ -90,13 +99,13 @@ record ClusterPlan(
         values.put("min.insync.replicas", Integer.toString(minIsr));
         values.put("offsets.topic.num.partitions", "1");
         values.put("offsets.topic.replication.factor", Integer.toString(replicas));
-        values.put("group.min.session.timeout.ms", Integer.toString(GroupMember.SESSION_MS));
+        values.put("group.min.session.timeout.ms", Integer.toString(GROUP_SESSION_MS));
         values.put("group.consumer.min.session.timeout.ms", "1");
-        values.put("group.consumer.session.timeout.ms", Integer.toString(GroupMember.SESSION_MS));
+        values.put("group.consumer.session.timeout.ms", Integer.toString(GROUP_SESSION_MS));
         values.put("group.consumer.min.heartbeat.interval.ms", "1");
         values.put("group.consumer.heartbeat.interval.ms", "1000");
         values.put("group.streams.min.session.timeout.ms", "1");
-        values.put("group.streams.session.timeout.ms", Integer.toString(GroupMember.SESSION_MS));
+        values.put("group.streams.session.timeout.ms", Integer.toString(GROUP_SESSION_MS));
         values.put("group.streams.min.heartbeat.interval.ms", "1");
         values.put("group.streams.heartbeat.interval.ms", "1000");
         values.put("group.streams.num.standby.replicas", "1");
@@ -110,17 +119,14 @@ record ClusterPlan(
         values.put("share.coordinator.snapshot.update.records.per.snapshot", "5");
         values.put("share.coordinator.state.topic.prune.interval.ms", "1000");
         values.put("share.coordinator.cold.partition.snapshot.interval.ms", "3000");
-        values.put("group.share.min.session.timeout.ms", Integer.toString(GroupMember.SESSION_MS));
-        values.put("group.share.session.timeout.ms", Integer.toString(GroupMember.SESSION_MS));
+        values.put("group.share.min.session.timeout.ms", Integer.toString(GROUP_SESSION_MS));
+        values.put("group.share.session.timeout.ms", Integer.toString(GROUP_SESSION_MS));
         values.put("group.share.min.heartbeat.interval.ms", "1");
         values.put("group.share.heartbeat.interval.ms", "1000");
         values.put("group.share.initialize.retry.interval.ms", "1000");
         values.put("group.share.min.record.lock.duration.ms", "1000");
-        values.put(
-                "group.share.record.lock.duration.ms", Integer.toString(ShareGroupHistory.LOCK_MS));
-        values.put(
-                "group.share.delivery.count.limit",
-                Integer.toString(ShareGroupHistory.MAX_DELIVERIES));
+        values.put("group.share.record.lock.duration.ms", Integer.toString(SHARE_LOCK_MS));
+        values.put("group.share.delivery.count.limit", Integer.toString(SHARE_MAX_DELIVERIES));
         values.put("group.share.partition.max.record.locks", "100");
         values.put("replica.lag.time.max.ms", Integer.toString(maxLagMs));
         if (flushes) {

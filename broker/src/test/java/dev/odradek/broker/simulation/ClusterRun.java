@@ -23,7 +23,7 @@ final class ClusterRun {
         scenario = scenarioOf(preset, seed, maxBrokers);
         var random = new SplittableRandom(seed);
         ClusterSetup setup = scenario.newSetup(random.split());
-        List<Workload.Factory> factories = scenario.planWorkloads(setup, random.split());
+        List<Workload.Factory> factories = Workloads.plan(scenario, setup, random.split());
         cluster = new SimCluster(setup, random.split());
         if (Boolean.getBoolean("trace")) {
             cluster.trace(System.out::println);
@@ -49,7 +49,7 @@ final class ClusterRun {
     static ClusterSetup setupOf(Scenario scenario, long seed) {
         var random = new SplittableRandom(seed);
         ClusterSetup setup = scenario.newSetup(random.split());
-        scenario.planWorkloads(setup, random.split());
+        Workloads.plan(scenario, setup, random.split());
         return setup;
     }
 

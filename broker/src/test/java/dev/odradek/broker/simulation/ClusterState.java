@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 
 /// A global view of all nodes in a cluster, through which faults also start and stop them.
 record ClusterState(List<ClusterNode> nodes) implements FaultSwarm.Nodes {
+    static final int NOT_LEADER = -1;
+
     @Override
     public void start(SimMachine machine) {
         node(machine).start();
@@ -86,21 +88,19 @@ record ClusterState(List<ClusterNode> nodes) implements FaultSwarm.Nodes {
                 .toList();
     }
 
-    /// Implements [ShareGroupHistory.Leaders].
+    /// Returns the epoch in which a broker leads a partition, or [#NOT_LEADER].
     int leaderEpoch(PeerAddress broker, TopicPartition partition) {
         return nodes.stream()
                 .filter(node -> broker.host().equals(ClusterPlan.host(node.id)))
                 .flatMap(node -> node.partitions().stream())
                 .filter(each -> each.topicPartition().equals(partition))
                 .map(each ->
-                        each.leadership() instanceof Leading leading
-                                ? leading.epoch()
-                                : ShareGroupHistory.Leaders.NONE)
+                        each.leadership() instanceof Leading leading ? leading.epoch() : NOT_LEADER)
                 .findFirst()
-                .orElse(ShareGroupHistory.Leaders.NONE);
+                .orElse(NOT_LEADER);
     }
 
-    /// Implements [IdempotentProducer.Leaders].
+    /// Whether a broker leads a partition in the newest epoch that any node knows.
     boolean isNewestLeader(PeerAddress broker, TopicPartition partition) {
         TopicImage topic = image().topics().topic(partition.topic());
         PartitionRegistration newest =

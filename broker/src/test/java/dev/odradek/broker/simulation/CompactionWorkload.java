@@ -16,8 +16,8 @@ import java.util.TreeMap;
 
 /// Overwrites and deletes the keys of a compacted topic, also in transactions, while the cleaner
 /// runs several times per second. Afterwards every replica must have the latest value of every key.
-final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
-    static final TopicPartition PARTITION = new TopicPartition("compacted", 0);
+final class CompactionWorkload implements Workload, RecordSink {
+    private static final TopicPartition PARTITION = CompactedTopic.PARTITION;
 
     private static final int RECORDS_MAX = 6;
     private static final long CHECK_MS = 250;
@@ -61,16 +61,6 @@ final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
         this.transactions = new TransactionalWork("compacting", cluster, history);
         transactions.onPartition(PARTITION);
         cluster.timeline.afterEachStep(this::recordCommits);
-    }
-
-    /// A producer overwrites each key a few times and then moves on, so that no later record hides
-    /// a wrong value.
-    static long keyOf(long value) {
-        return (int) value / 4L + new SplittableRandom(value).nextInt(8);
-    }
-
-    static boolean isTombstone(long value) {
-        return new SplittableRandom(~value).nextInt(3) == 0;
     }
 
     private void recordCommits() {

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /// Gives all share groups one dead-letter topic, which the brokers create on first use, and reads
 /// that topic as an ordinary consumer.
-final class DeadLetterWork implements PartitionReader.RecordSink {
+final class DeadLetterWork implements RecordSink {
     static final String TOPIC = "dlq.all";
     private static final int PARTITIONS = 2;
 

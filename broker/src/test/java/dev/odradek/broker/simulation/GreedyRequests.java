@@ -1,6 +1,5 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
@@ -10,7 +9,6 @@ import dev.odradek.wire.message.DeleteTopicsRequest;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.ProduceRequest;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Collections;
 import java.util.List;
@@ -30,7 +28,6 @@ final class GreedyRequests {
     private static final short METADATA_VERSION = 4;
 
     /// So many entries exceed the heap that a connection may take without asking.
-    private static final int HEAVY_ENTRIES = 1_000;
 
     private static final int TIMEOUT_MS = 1_000;
 
@@ -88,14 +85,8 @@ final class GreedyRequests {
         var request =
                 new MetadataRequest()
                         .allowAutoTopicCreation(false)
-                        .topics(Collections.nCopies(HEAVY_ENTRIES, topic));
+                        .topics(Collections.nCopies(PipelineChecks.HEAVY_TOPICS, topic));
         connection.send(Apis.METADATA, METADATA_VERSION, request, onResponse);
-    }
-
-    /// Whether a frame comes from [#sendHeavy].
-    static boolean isHeavy(ByteBuf frame) {
-        return frame.getShort(frame.readerIndex()) == ApiKey.METADATA.id()
-                && frame.readableBytes() > HEAVY_ENTRIES * PARTITION.topic().length();
     }
 
     void createAndDeleteTopic(String name, boolean isStrict) {

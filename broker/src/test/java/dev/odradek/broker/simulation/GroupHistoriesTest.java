@@ -21,6 +21,6 @@ class GroupHistoriesTest {
         outcomes.markerAt(1);
 
         DeadLetterHistory.NO_GAP.assertViolatedBy(
-                () -> outcomes.deadLetterRead(1, ShareGroupHistory.MAX_DELIVERIES));
+                () -> outcomes.deadLetterRead(1, ClusterPlan.SHARE_MAX_DELIVERIES));
     }
 }

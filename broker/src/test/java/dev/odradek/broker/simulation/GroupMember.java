@@ -32,7 +32,6 @@ import java.util.function.Predicate;
 /// A consumer in a group. It consumes the partitions that it owns and commits its positions. Its
 /// [Membership] obtains the assignment.
 final class GroupMember {
-    static final int SESSION_MS = 6_000;
     static final int REBALANCE_MS = 12_000;
     private static final long WORK_MS_MAX = 500;
     private static final int RECORDS_MAX = 10;
@@ -181,7 +180,7 @@ final class GroupMember {
     /// when it receives a request, which is after the member sent it.
     boolean isCertainlyMember() {
         return !stopped
-                && nowMs() < recognizedMs + SESSION_MS
+                && nowMs() < recognizedMs + ClusterPlan.GROUP_SESSION_MS
                 && nowMs() < undisturbedMs + REBALANCE_MS;
     }
 

@@ -79,7 +79,7 @@ final class GroupWork {
                     new Group(
                             groupIds.get(i),
                             clients.subList(i * MEMBERS_MAX, (i + 1) * MEMBERS_MAX),
-                            Topics.NAMES.subList(0, topicCount));
+                            ClusterPlan.TOPICS.subList(0, topicCount));
             groups.add(group);
             int members = hasChurn ? MEMBERS_MAX : 1 + random.nextInt(MEMBERS_MAX);
             for (int j = 0; j < members; j++) {
@@ -193,17 +193,18 @@ final class GroupWork {
             Function<GroupMember, GroupMember.Membership> membership =
                     self -> {
                         if (shared != null) {
-                            return new ShareMembership(self, client, Topics.NAMES, id, shared);
+                            return new ShareMembership(
+                                    self, client, ClusterPlan.TOPICS, id, shared);
                         }
                         if (streams != null) {
                             return new StreamsMembership(self, streams, id, upgraded);
                         }
                         return classic
-                                ? new ClassicMembership(self, Topics.NAMES, partitions)
+                                ? new ClassicMembership(self, ClusterPlan.TOPICS, partitions)
                                 : new HeartbeatMembership(
                                         self,
                                         client,
-                                        Topics.NAMES,
+                                        ClusterPlan.TOPICS,
                                         id,
                                         () -> hasChurn && random.nextBoolean());
                     };

@@ -21,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// Records the acknowledgments and reads of clients, and checks the log invariants. Every value is
 /// written once, and encodes its producer and its sequence among that producer's values for the
 /// partition.
-final class History implements PartitionReader.Sink {
+final class History implements ValueSink {
     static final NamedInvariant ACKNOWLEDGED_KEPT = NamedInvariant.of("AcknowledgedRecordsKept");
     static final NamedInvariant WRITTEN_ONCE = NamedInvariant.of("WrittenOnce");
     static final NamedInvariant OFFSETS_AGREE = NamedInvariant.of("OffsetsAgree");
     static final NamedInvariant ORDER_KEPT = NamedInvariant.of("OrderKept");
+    static final NamedInvariant NO_TRUNCATION_SEEN = NamedInvariant.of("NoTruncationSeen");
+    static final NamedInvariant SEQUENCES_GAPLESS = NamedInvariant.of("SequencesGapless");
 
     private static final int NUMBER_BITS = 40;
 
@@ -267,7 +269,7 @@ final class History implements PartitionReader.Sink {
                         ViolationException.check(
                                 values.containsKey(offset)
                                         || mayBeMissing(partition, value, offset),
-                                PartitionReader.NO_TRUNCATION_SEEN,
+                                NO_TRUNCATION_SEEN,
                                 "%s on %s lacks offset %d, which a consumer has read",
                                 partition,
                                 replica,

@@ -3,7 +3,6 @@ package dev.odradek.broker.simulation;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.sim.Exemption;
-import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// If the leader no longer has the producer's last batch, the producer fails the batches that it
 /// has sent, and continues in a new epoch (KIP-360).
 final class IdempotentProducer {
-    static final NamedInvariant SEQUENCES_GAPLESS = NamedInvariant.of("SequencesGapless");
 
     private static final int MAX_IN_FLIGHT = 5;
     private static final int BATCHES_REMEMBERED = 10;
@@ -309,7 +307,7 @@ final class IdempotentProducer {
                                     || mayBeCleanedAway(batch)
                                     || isOutrun(batch)
                                     || followsDamage(batch),
-                            SEQUENCES_GAPLESS,
+                            History.SEQUENCES_GAPLESS,
                             "%s returned to producer %d the error %s for sequence %d, although"
                                     + " all earlier batches were acknowledged: %s",
                             partition,
@@ -322,7 +320,7 @@ final class IdempotentProducer {
                 default -> {
                     ViolationException.check(
                             error.retriable(),
-                            SEQUENCES_GAPLESS,
+                            History.SEQUENCES_GAPLESS,
                             "%s returned to producer %d the error %s for sequence %d",
                             partition,
                             id,

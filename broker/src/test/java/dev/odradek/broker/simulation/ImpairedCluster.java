@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /// The steps and observations of an [ImpairmentWorkload]. Node 1 is the controller.
 final class ImpairedCluster {
-    static final List<Integer> BROKERS = List.of(2, 3, 4, 5);
+    static final List<Integer> BROKERS = Scenario.IMPAIRED_BROKERS;
     static final int VICTIM = 5;
 
     /// A topic with `min.insync.replicas=2` that no other workload uses.

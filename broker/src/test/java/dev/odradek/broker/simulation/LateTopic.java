@@ -82,7 +82,7 @@ final class LateTopic {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        cluster.damage().onHit(leader, NAME);
+        LogDamage.of(cluster).onHit(leader, NAME);
         var isRepaired = new AtomicBoolean();
         cluster.timeline.afterEachStep(() -> {
             if (stored.copies(id) == 0 && disk.peek(batch.file()) instanceof byte[] content) {

@@ -63,9 +63,14 @@ final class LogDamage {
         }
     }
 
-    LogDamage(SimCluster cluster) {
+    private LogDamage(SimCluster cluster) {
         this.cluster = cluster;
         this.random = cluster.newRandom();
+    }
+
+    /// Returns the cluster's one instance, which knows all damage so far.
+    static LogDamage of(SimCluster cluster) {
+        return cluster.shared(LogDamage.class, LogDamage::new);
     }
 
     /// Returns the damaged segments that serving brokers still have, and those of the other
@@ -210,7 +215,7 @@ final class LogDamage {
             damageAuxiliaryFile(disk, target, isLocal, isClean);
         } else if (choice < 4 || !isLocal) {
             shortenLog(disk, target, isClean);
-        } else if (choice < 7 || !Topics.NAMES.contains(target.partition.name.topic())) {
+        } else if (choice < 7 || !ClusterPlan.TOPICS.contains(target.partition.name.topic())) {
             damageSegment(disk, target, isClean);
         } else {
             deleteOldestSegment(disk, target);

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// Runs the commands of `odradek-mirror.sh` on machines of their own. While the faults last, it
 /// kills and pauses them, and cuts their links to the source.
 final class MirrorCommands {
-    private static final Pattern ALL = Pattern.compile(SourceCluster.PREFIX + ".*");
+    private static final Pattern ALL = Pattern.compile(ClusterPlan.MIRROR_PREFIX + ".*");
 
     private static final long INTERVAL_MS = 1_000;
     private static final long STOP_TIMEOUT_MS = 15_000;

@@ -35,7 +35,10 @@ final class MirrorWorkload implements Workload {
     private final boolean isPlanned;
     private final MatchingReplicas leaders =
             new MatchingReplicas((_, replica) ->
-                    replica.isLeader() && SourceCluster.hasTopic(replica.topicPartition().topic()));
+                    replica.isLeader()
+                            && replica.topicPartition()
+                                    .topic()
+                                    .startsWith(ClusterPlan.MIRROR_PREFIX));
     private final Map<TopicPartition, MirroredPartition> copies = new TreeMap<>();
     private final Map<String, TopicMirror> mirrors = new TreeMap<>();
     private final Set<String> halted = new TreeSet<>();

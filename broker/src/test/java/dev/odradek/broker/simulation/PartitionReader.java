@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// that it has read are truncated. It continues at the log start after a deletion or a permitted
 /// loss, so its sink may then receive records again.
 final class PartitionReader {
-    static final NamedInvariant NO_TRUNCATION_SEEN = NamedInvariant.of("NoTruncationSeen");
     static final NamedInvariant NO_OFFSET_SKIPPED = NamedInvariant.of("NoOffsetSkipped");
 
     private static final byte READ_COMMITTED = 1;
@@ -40,25 +39,6 @@ final class PartitionReader {
     private LongSupplier replicaStart = () -> 0;
     private long endOffset = Long.MAX_VALUE;
     private int lastEpoch = -1;
-
-    /// Receives the records that were read.
-    interface RecordSink {
-        /// @param record valid only during the call
-        void read(TopicPartition partition, RecordCursor record);
-
-        /// Reports that everything before `offset` has been read.
-        void readTo(TopicPartition partition, long offset);
-    }
-
-    /// Receives records whose value is one number.
-    interface Sink extends RecordSink {
-        void read(TopicPartition partition, long value, long offset);
-
-        @Override
-        default void read(TopicPartition partition, RecordCursor record) {
-            read(partition, record.buffer().getLong(record.valueAt()), record.offset());
-        }
-    }
 
     /// Creates a reader of a partition that keeps all its records.
     PartitionReader(
@@ -164,7 +144,7 @@ final class PartitionReader {
         if (error != ErrorCode.NONE) {
             ViolationException.check(
                     error.retriable() && error != ErrorCode.OFFSET_OUT_OF_RANGE,
-                    NO_TRUNCATION_SEEN,
+                    History.NO_TRUNCATION_SEEN,
                     "%s returned %s for a fetch at offset %d",
                     partition,
                     error,
@@ -175,7 +155,7 @@ final class PartitionReader {
         }
         ViolationException.check(
                 data.divergingEpoch().epoch() < 0,
-                NO_TRUNCATION_SEEN,
+                History.NO_TRUNCATION_SEEN,
                 "%s diverges from the records read before offset %d: %s",
                 partition,
                 position,
@@ -210,7 +190,7 @@ final class PartitionReader {
             ViolationException.check(
                     batch.baseOffset() <= position
                             || (missing.isCompacted(partition)
-                                    || SourceCluster.hasTopic(partition.topic())),
+                                    || partition.topic().startsWith(ClusterPlan.MIRROR_PREFIX)),
                     NO_OFFSET_SKIPPED,
                     "%s continues at offset %d instead of %d",
                     partition,

@@ -11,6 +11,7 @@ import dev.odradek.broker.pipeline.PipelineObserver;
 import dev.odradek.broker.pipeline.RequestPipeline;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.UnsupportedVersionException;
 import io.netty.buffer.ByteBuf;
@@ -47,6 +48,11 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
     /// A client that has kept up with its responses may disconnect after its last request, as a
     /// producer with acks=0 does.
     static final NamedInvariant RECEIVED_REQUESTS_READ = NamedInvariant.of("ReceivedRequestsRead");
+
+    /// The number of topics with which a Metadata request needs its user's whole share of the heap.
+    static final int HEAVY_TOPICS = 1_000;
+
+    private static final int TOPIC_BYTES_MIN = 6;
 
     /// Simulated clients have the number 0. The clients of the remote log metadata, to which quotas
     /// apply as in Kafka, do not end with a number.
@@ -137,7 +143,7 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
     @Override
     public void onReceived(Request request) {
         checkMemory();
-        if (GreedyRequests.isHeavy(request.frame)) {
+        if (isHeavy(request.frame)) {
             memory.exhaustRequestShare();
         }
         inFlight.add(request);
@@ -259,5 +265,10 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
                 .tryExecute(() -> {
                     throw violation;
                 });
+    }
+
+    private static boolean isHeavy(ByteBuf frame) {
+        return frame.getShort(frame.readerIndex()) == ApiKey.METADATA.id()
+                && frame.readableBytes() > HEAVY_TOPICS * TOPIC_BYTES_MIN;
     }
 }

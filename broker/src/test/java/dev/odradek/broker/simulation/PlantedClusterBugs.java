@@ -98,7 +98,7 @@ final class PlantedClusterBugs {
                                     "Redpanda #3038: a retried batch is not recognized as a duplicate")
                             .plantedBy(
                                     dropCall("log.producer.ProducerStates", "check", "duplicateOf"))
-                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 2, LONG),
+                            .foundBy(History.SEQUENCES_GAPLESS, 2, LONG),
                     bug(36, "DUPLICATE_ANSWERED_WITH_ANOTHER_OFFSET")
                             .describedAs(
                                     "Redpanda #3038: the response to a retried batch has the wrong offset")
@@ -136,7 +136,7 @@ final class PlantedClusterBugs {
                             .describedAs(
                                     "KAFKA-7298: a truncation does not reload the producer state")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "reload"))
-                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 721, SEARCH)
+                            .foundBy(History.SEQUENCES_GAPLESS, 721, SEARCH)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(

@@ -26,8 +26,8 @@ final class RecordDeletions implements Workload {
     private final SplittableRandom random;
     private boolean isStopped;
 
-    private RecordDeletions(
-            SimCluster cluster, Topics topics, ToLongFunction<TopicPartition> offsets) {
+    /// @param offsets returns the offset up to which a partition may be deleted
+    RecordDeletions(SimCluster cluster, Topics topics, ToLongFunction<TopicPartition> offsets) {
         this.client = cluster.newClient();
         this.topics = topics;
         this.durability = cluster.durability;
@@ -39,21 +39,6 @@ final class RecordDeletions implements Workload {
     static RecordDeletions ofReadRecords(SimCluster cluster, Topics topics) {
         return new RecordDeletions(
                 cluster, topics, partition -> topics.history.readTo(partition) / 2);
-    }
-
-    /// Moves log start offsets into the records that share groups have in flight, as retention does
-    /// when a group falls behind.
-    ///
-    /// @param groups a live view of the share groups, which is not empty once the workload has
-    ///   started
-    static RecordDeletions ofSharedRecords(
-            SimCluster cluster, Topics topics, List<ShareGroupHistory> groups) {
-        SplittableRandom random = cluster.newRandom();
-        return new RecordDeletions(
-                cluster,
-                topics,
-                partition ->
-                        groups.get(random.nextInt(groups.size())).of(partition).firstUnsettled());
     }
 
     /// Deletes nothing in a third of the runs, because a deletion can hide a skipped record.

@@ -34,7 +34,7 @@ class RecordHistoriesTest {
     void detectsRecordThatDisappearsAfterItWasRead() {
         history.read(ORDERS, 10, 0);
 
-        PartitionReader.NO_TRUNCATION_SEEN.assertViolatedBy(
+        History.NO_TRUNCATION_SEEN.assertViolatedBy(
                 () -> history.checkReplica(ORDERS, "leader", Map.of()));
     }
 

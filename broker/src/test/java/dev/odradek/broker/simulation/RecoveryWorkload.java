@@ -22,7 +22,7 @@ final class RecoveryWorkload implements Workload {
     private boolean hasLost;
 
     RecoveryWorkload(SimCluster cluster, Topics topics, Scenario scenario) {
-        LogDamage damage = cluster.damage();
+        LogDamage damage = LogDamage.of(cluster);
         this.cluster = cluster;
         this.topics = topics;
 

@@ -192,7 +192,7 @@ final class ReplicaContents {
                                                         .wasDamagedOnLeader(
                                                                 batch.partitionLeaderEpoch(),
                                                                 previous::equals)),
-                        IdempotentProducer.SEQUENCES_GAPLESS,
+                        History.SEQUENCES_GAPLESS,
                         "%s has sequence %d in epoch %d of producer %d at offset %d, but %d was"
                                 + " expected",
                         partition.topicPartition(),

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Fetches all committed records of one replica of the recovered cluster, as a consumer does.
-final class ReplicaRead implements PartitionReader.RecordSink {
+final class ReplicaRead implements RecordSink {
     private final ClusterNode node;
     private final Partition replica;
     private final PartitionReader reader;
@@ -20,7 +20,7 @@ final class ReplicaRead implements PartitionReader.RecordSink {
         this.node = node;
         this.replica = replica;
         this.reader = new PartitionReader(name, client, this, false, durability);
-        this.hasHistory = Topics.NAMES.contains(name.topic());
+        this.hasHistory = ClusterPlan.TOPICS.contains(name.topic());
         long committed = durability.committed(replica.topicId(), name.partition());
         client.loop()
                 .execute(() ->

@@ -1,8 +1,9 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.metadata.Feature;
+import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.MetadataOrder;
-import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,6 +12,9 @@ import java.util.stream.Stream;
 
 /// The traits and the layout that a seed has drawn.
 record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
+    /// The brokers of a cluster with [Trait#IMPAIRMENT].
+    static final List<Integer> IMPAIRED_BROKERS = List.of(2, 3, 4, 5);
+
     private static final int DEFAULT_LAG_MS = 30_000;
     private static final int SHORT_LAG_MS = 1_500;
 
@@ -82,7 +86,7 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
 
     private static int drawBrokers(Set<Trait> traits, int maxBrokers, SplittableRandom random) {
         if (traits.contains(Trait.IMPAIRMENT)) {
-            return ImpairedCluster.BROKERS.size();
+            return IMPAIRED_BROKERS.size();
         }
         if (traits.contains(Trait.BALANCER)) {
             return random.nextInt(3, 6);
@@ -131,7 +135,10 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
         setup.hasClientChurn = preset.hasClientChurn();
         setup.metadataOrder = random.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
         if (!has(Trait.CALM)) {
-            setup.faults.addAll(StorageFaults.kindsFor(this));
+            setup.faults.addAll(EnumSet.allOf(FaultKind.class));
+            if (!hasAny(Trait.DATA_LOSS, Trait.FLUSHES)) {
+                setup.faults.remove(FaultKind.POWER_CUT_OF_ALL);
+            }
         }
         if (has(Trait.TWO_LOG_DIRS)) {
             setup.settings.put("log.dirs", "/disk0,/disk1");
@@ -155,40 +162,5 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
             setup.settings.putAll(METADATA_SNAPSHOTS);
         }
         return setup;
-    }
-
-    /// Lets the workload of each trait add to the setup, in the order of the traits.
-    List<Workload.Factory> planWorkloads(ClusterSetup setup, SplittableRandom random) {
-        List<Workload.Factory> workloads = new ArrayList<>();
-        for (Trait trait : traits) {
-            switch (trait) {
-                case UNCLEAN_ELECTIONS -> workloads.add(UncleanElections.plan(setup));
-                case LEGACY_CLIENTS ->
-                        workloads.add(
-                                (cluster, topics) -> new LegacyWorkload(cluster, topics, this));
-                case MIRROR -> workloads.add((cluster, _) -> new MirrorWorkload(cluster));
-                case UPGRADE -> workloads.add(RollingUpgrade.plan(this, setup, random.split()));
-                case TRANSACTIONS ->
-                        workloads.add(TransactionWorkload.plan(this, setup, random.split()));
-                case RECORD_DELETIONS -> workloads.add(RecordDeletions::ofReadRecords);
-                case QUOTAS -> workloads.add(QuotaWorkload.plan(setup));
-                case STALE_FOLLOWERS -> workloads.add(StaleFollowers.plan(setup));
-                case GROUPS -> workloads.add(GroupWorkload::new);
-                case SHARE_GROUPS -> workloads.add(ShareWorkload.plan(this, setup));
-                case COMPACTION -> workloads.add(CompactionWorkload.plan(this, setup));
-                case BALANCER -> workloads.add(BalancerWorkload.plan(this, setup, random.split()));
-                case TIERING -> workloads.add(TierWorkload.plan(this, setup, random.split()));
-                case REGISTRY -> workloads.add(RegistryWorkload.plan(setup));
-                case SCRUB -> workloads.add(ScrubWorkload.plan(this, setup, random.split()));
-                case DISTANT_BROKERS ->
-                        workloads.add(ReplicaLinks.planDistant(setup, random.split()));
-                case UNPIPELINED_BROKERS ->
-                        workloads.add(ReplicaLinks.planUnpipelined(setup, random.split()));
-                case SLOWDOWN -> workloads.add(SlowWorkload.plan(this, setup, random.split()));
-                case IMPAIRMENT -> workloads.add(ImpairmentWorkload.plan(setup, random.split()));
-                default -> {}
-            }
-        }
-        return workloads;
     }
 }

@@ -69,7 +69,7 @@ final class ScrubWorkload implements Workload {
                             && !cluster.fleet.hasBrokenDirectory(node)
                             && cluster.state.nodes().stream()
                                     .noneMatch(ClusterNode::awaitsMaintenance)) {
-                        cluster.damage().injectWhileRunning(node);
+                        LogDamage.of(cluster).injectWhileRunning(node);
                     }
                     damageLater();
                 });
@@ -79,7 +79,7 @@ final class ScrubWorkload implements Workload {
         for (ClusterNode node : cluster.state.nodes()) {
             for (Partition replica : node.partitions()) {
                 if (replica.log().isDamaged()
-                        && !cluster.damage().hasEverHit(node, replica.topicPartition())) {
+                        && !LogDamage.of(cluster).hasEverHit(node, replica.topicPartition())) {
                     throw new ViolationException(
                             NO_FALSE_DAMAGE,
                             "%s on %s counts as damaged, with the unavailable ranges %s",
@@ -129,13 +129,13 @@ final class ScrubWorkload implements Workload {
                         node);
             }
         }
-        List<DamagedStateFile> damaged = cluster.damage().stateFiles();
+        List<DamagedStateFile> damaged = LogDamage.of(cluster).stateFiles();
         ViolationException.check(damaged.isEmpty(), DAMAGE_IS_REPAIRED, "%s remains", damaged);
     }
 
     @Override
     public void explainTimeout() {
-        List<DamagedSegment> damaged = cluster.damage().segments();
+        List<DamagedSegment> damaged = LogDamage.of(cluster).segments();
         ViolationException.check(damaged.isEmpty(), DAMAGE_IS_REPAIRED, "%s remains", damaged);
     }
 }

@@ -6,7 +6,6 @@ import dev.odradek.broker.peer.PeerOutcome.Responded;
 import dev.odradek.broker.share.ShareHistory;
 import dev.odradek.broker.share.ShareHistory.Exchange;
 import dev.odradek.broker.share.ShareHistory.ShareInvariant;
-import dev.odradek.broker.simulation.ShareGroupHistory.Leaders;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -205,8 +204,8 @@ final class ShareFetcher {
                     sentIn,
                     sentMs,
                     member.nowMs(),
-                    epochs.getOrDefault(partition, Leaders.NONE),
-                    epochNow == Leaders.NONE ? Integer.MAX_VALUE : epochNow);
+                    epochs.getOrDefault(partition, ClusterState.NOT_LEADER),
+                    epochNow == ClusterState.NOT_LEADER ? Integer.MAX_VALUE : epochNow);
         }
 
         void fetch(Set<TopicPartition> wanted) {

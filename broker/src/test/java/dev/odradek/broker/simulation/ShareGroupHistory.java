@@ -11,8 +11,6 @@ import java.util.stream.Stream;
 
 /// Tracks the deliveries and acknowledgments of a share group in all partitions.
 final class ShareGroupHistory {
-    static final int LOCK_MS = 5_000;
-    static final int MAX_DELIVERIES = 5;
 
     /// The group with `share.auto.offset.reset=earliest`. Others have the default, `latest`.
     static final String EARLIEST_GROUP = ShareWorkload.GROUP_IDS.getLast();
@@ -39,9 +37,7 @@ final class ShareGroupHistory {
     /// Global knowledge that real members do not have: the epoch in which a broker currently leads
     /// a partition.
     interface Leaders {
-        int NONE = -1;
-
-        /// @return [#NONE] if the broker is not the leader
+        /// @return [ClusterState#NOT_LEADER] if the broker is not the leader
         int epoch(PeerAddress broker, TopicPartition partition);
     }
 
@@ -56,7 +52,11 @@ final class ShareGroupHistory {
     ShareHistory of(TopicPartition partition) {
         return partitions.computeIfAbsent(
                 partition,
-                _ -> new ShareHistory(groupId + ":" + partition, LOCK_MS, MAX_DELIVERIES));
+                _ ->
+                        new ShareHistory(
+                                groupId + ":" + partition,
+                                ClusterPlan.SHARE_LOCK_MS,
+                                ClusterPlan.SHARE_MAX_DELIVERIES));
     }
 
     ShareOutcomes outcomes(TopicPartition partition) {

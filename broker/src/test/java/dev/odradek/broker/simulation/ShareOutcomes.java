@@ -83,7 +83,7 @@ final class ShareOutcomes {
     /// @param deliveries the delivery count in the dead-letter record
     void deadLetterRead(long offset, int deliveries) {
         ViolationException.check(
-                rejected.contains(offset) || deliveries >= ShareGroupHistory.MAX_DELIVERIES,
+                rejected.contains(offset) || deliveries >= ClusterPlan.SHARE_MAX_DELIVERIES,
                 DeadLetterHistory.NOT_ACCEPTED,
                 "%s: record %d is in the dead-letter topic after %d deliveries and no rejection",
                 name,

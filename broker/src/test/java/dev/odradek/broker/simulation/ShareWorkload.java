@@ -9,6 +9,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ final class ShareWorkload implements Workload {
         this.cluster = cluster;
         this.topics = topics;
         this.groups = new GroupWork(cluster, GROUP_IDS, this::newHistory);
-        this.deletions = RecordDeletions.ofSharedRecords(cluster, topics, histories);
+        this.deletions = deletionsInFlight(cluster, topics, histories);
         this.recreated =
                 new ShareGroupLifecycle(
                         cluster.newClient(),
@@ -83,7 +84,7 @@ final class ShareWorkload implements Workload {
             leaders.clear();
             abandonDeadLetters();
         } else if (Exemption.SHARE_OFFSETS_REUSED.appliesIf(
-                Topics.NAMES.contains(topic) || topic.equals(DeadLetterWork.TOPIC))) {
+                ClusterPlan.TOPICS.contains(topic) || topic.equals(DeadLetterWork.TOPIC))) {
             Lineage lineage = cluster.durability.of(partition).orElseThrow().lineage;
             histories.forEach(
                     each -> each.of(partition).truncatedTo(fromOffset, lineage::hasReturned));
@@ -168,5 +169,20 @@ final class ShareWorkload implements Workload {
                 each -> cluster.events.count(ClientEvent.SHARE_STATE_WRITTEN, each.acknowledged()));
         cluster.events.count(
                 ClientEvent.DEAD_LETTER_READ, deadLetters == null ? 0 : deadLetters.count());
+    }
+
+    /// Moves log start offsets into the records that share groups have in flight, as retention does
+    /// when a group falls behind.
+    ///
+    /// @param groups a live view of the share groups, which is not empty once the workload has
+    ///   started
+    private static RecordDeletions deletionsInFlight(
+            SimCluster cluster, Topics topics, List<ShareGroupHistory> groups) {
+        SplittableRandom random = cluster.newRandom();
+        return new RecordDeletions(
+                cluster,
+                topics,
+                partition ->
+                        groups.get(random.nextInt(groups.size())).of(partition).firstUnsettled());
     }
 }

@@ -12,11 +12,13 @@ import dev.odradek.sim.SimNetwork;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// The machines, the network and the virtual time of one simulation. A [ClusterRun] puts random
 /// workloads and faults on it, and scripted tests drive it themselves.
@@ -41,8 +43,8 @@ final class SimCluster implements AutoCloseable {
 
     private final SplittableRandom random;
     private final List<SimMachine> clientMachines = new ArrayList<>();
+    private final Map<Class<?>, Object> shared = new HashMap<>();
     private Consumer<String> lines = _ -> {};
-    private @Nullable LogDamage damage;
     private boolean isHealed;
 
     SimCluster(ClusterSetup setup, SplittableRandom random) {
@@ -102,11 +104,9 @@ final class SimCluster implements AutoCloseable {
         return fleet.node(id);
     }
 
-    LogDamage damage() {
-        if (damage == null) {
-            damage = new LogDamage(this);
-        }
-        return damage;
+    /// Returns the one instance of a type that the workloads share, and creates it on first use.
+    <T> T shared(Class<T> type, Function<SimCluster, T> factory) {
+        return type.cast(shared.computeIfAbsent(type, _ -> factory.apply(this)));
     }
 
     /// Returns an independent sequence of random numbers.

@@ -97,7 +97,7 @@ final class SlowWorkload implements Workload {
         applySlowdown();
         cluster.scheduleUnlessHealed(
                 random.nextLong(2 * slowdown.durationMs()),
-                () -> topics.admin.createTopic(Topics.NAMES.get(1), 2));
+                () -> topics.admin.createTopic(ClusterPlan.TOPICS.get(1), 2));
         scheduleCheck(new IsolationChecks(cluster.state, health, slowdown), CHECK_MS);
     }
 

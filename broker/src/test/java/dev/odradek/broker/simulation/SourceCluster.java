@@ -19,14 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// true history. [SourceBroker] serves it.
 final class SourceCluster {
     static final int BROKERS = 2;
-    static final String PREFIX = "mirrored-";
-    static final String GROUP = PREFIX + "group";
+    static final String GROUP = ClusterPlan.MIRROR_PREFIX + "group";
     static final long IDEMPOTENT_PRODUCER = 0;
 
     /// The only topic whose faults may halt its mirror. Half of the runs have it.
-    private static final String FRAGILE = PREFIX + "fragile";
+    private static final String FRAGILE = ClusterPlan.MIRROR_PREFIX + "fragile";
 
-    private static final String LATE = PREFIX + "late";
+    private static final String LATE = ClusterPlan.MIRROR_PREFIX + "late";
     private static final int PARTITIONS_MAX = 3;
     private static final long STEP_MS_MAX = 120;
     private static final long FOLLOWER_DELAY_MS_MAX = 1_500;
@@ -63,19 +62,14 @@ final class SourceCluster {
         this.target = target;
         this.random = target.newRandom();
         this.isOld = random.nextBoolean();
-        create(PREFIX + "plain", false);
-        create(PREFIX + "compacted", true);
+        create(ClusterPlan.MIRROR_PREFIX + "plain", false);
+        create(ClusterPlan.MIRROR_PREFIX + "compacted", true);
         if (random.nextBoolean()) {
             create(FRAGILE, random.nextInt(3) == 0);
         }
         for (int i = random.nextInt(30); i > 0; i--) {
             write(any(logs()));
         }
-    }
-
-    /// Whether a topic of the target is a copy, whose offsets may have gaps.
-    static boolean hasTopic(String name) {
-        return name.startsWith(PREFIX);
     }
 
     List<SourceLog> logs() {

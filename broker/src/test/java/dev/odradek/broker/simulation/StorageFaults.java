@@ -4,9 +4,7 @@ import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.SimMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
@@ -37,15 +35,6 @@ final class StorageFaults {
             cluster.faults.concentrateOn(
                     FREQUENT_KINDS.get(random.nextInt(FREQUENT_KINDS.size())), FREQUENT_GAP_MS);
         }
-    }
-
-    /// Returns the kinds of fault from which a scenario draws.
-    static Set<FaultKind> kindsFor(Scenario scenario) {
-        Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
-        if (!scenario.hasAny(Trait.DATA_LOSS, Trait.FLUSHES)) {
-            kinds.remove(FaultKind.POWER_CUT_OF_ALL);
-        }
-        return kinds;
     }
 
     void begin() {

@@ -179,7 +179,7 @@ final class TierLedger {
             seen = new Observation();
             replicas.put(local, seen);
             String topic = local.topicPartition().topic();
-            if (Topics.NAMES.contains(topic) || topic.equals(TierAdmin.RECREATED_TOPIC)) {
+            if (ClusterPlan.TOPICS.contains(topic) || topic.equals(TierAdmin.RECREATED_TOPIC)) {
                 ObservedPartition partition =
                         partitions.computeIfAbsent(
                                 new PartitionId(local.topicId(), local.topicPartition()),

@@ -14,10 +14,8 @@ import java.util.stream.Stream;
 /// The topics that all workloads of a run share, with their idempotent producers, their consumers
 /// and their operator.
 final class Topics implements Workload {
-    /// A run has one or more of these.
-    static final List<String> NAMES = List.of("topic0", "topic1", "topic2");
 
-    static final String FIRST = NAMES.getFirst();
+    static final String FIRST = ClusterPlan.TOPICS.getFirst();
     static final int PRODUCERS_MAX = 3;
 
     private static final int RECORDS_MAX = 5;
@@ -37,7 +35,7 @@ final class Topics implements Workload {
     private final List<IdempotentProducer> producers = new ArrayList<>();
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<Consumer<TopicPartition>> partitionListeners = new ArrayList<>();
-    private final List<PartitionReader.Sink> committedSinks = new ArrayList<>();
+    private final List<ValueSink> committedSinks = new ArrayList<>();
     private long writeGapMs;
     private final Set<Map<TopicPartition, Long>> seenPositions = new HashSet<>();
     private long progressMs;
@@ -81,7 +79,7 @@ final class Topics implements Workload {
         if (scenario.hasAny(Trait.TIERING, Trait.COMPACTION, Trait.MIRROR, Trait.FREQUENT_FAULTS)) {
             return List.of(random.nextInt(1, 3));
         }
-        return random.ints(1 + random.nextInt(NAMES.size()), 1, 5).boxed().toList();
+        return random.ints(1 + random.nextInt(ClusterPlan.TOPICS.size()), 1, 5).boxed().toList();
     }
 
     /// Returns the number of topics.
@@ -101,7 +99,7 @@ final class Topics implements Workload {
     }
 
     /// Passes what a `read_committed` consumer reads to `sink`.
-    void readCommitted(PartitionReader.Sink sink) {
+    void readCommitted(ValueSink sink) {
         committedSinks.add(sink);
     }
 
@@ -120,7 +118,7 @@ final class Topics implements Workload {
     }
 
     private boolean areCreated() {
-        return NAMES.subList(0, count()).stream()
+        return ClusterPlan.TOPICS.subList(0, count()).stream()
                 .allMatch(name -> partitions.contains(new TopicPartition(name, 0)));
     }
 
@@ -136,13 +134,16 @@ final class Topics implements Workload {
         for (int i = 0; i < count(); i++) {
             if (scenario.has(Trait.BALANCER)) {
                 admin.createTopic(
-                        NAMES.get(i),
+                        ClusterPlan.TOPICS.get(i),
                         Stream.generate(this::skewedReplicas)
                                 .limit(partitionCounts.get(i))
                                 .toList(),
                         cluster.setup.topicConfigs);
             } else {
-                admin.createTopic(NAMES.get(i), partitionCounts.get(i), cluster.setup.topicConfigs);
+                admin.createTopic(
+                        ClusterPlan.TOPICS.get(i),
+                        partitionCounts.get(i),
+                        cluster.setup.topicConfigs);
             }
         }
         producers.forEach(IdempotentProducer::begin);
@@ -179,7 +180,7 @@ final class Topics implements Workload {
     }
 
     private void onCreated(TopicPartition partition) {
-        if (NAMES.contains(partition.topic())) {
+        if (ClusterPlan.TOPICS.contains(partition.topic())) {
             partitions.add(partition);
             partitionListeners.forEach(listener -> listener.accept(partition));
         }

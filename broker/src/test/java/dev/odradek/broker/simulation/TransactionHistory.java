@@ -17,7 +17,7 @@ import java.util.function.LongPredicate;
 
 /// Records the transaction outcomes that producers received and the records that `read_committed`
 /// consumers read, and checks the transaction invariants.
-final class TransactionHistory implements PartitionReader.Sink {
+final class TransactionHistory implements ValueSink {
     static final NamedInvariant WHOLE_OR_NOT_AT_ALL = NamedInvariant.of("TransactionsWhole");
     static final NamedInvariant ABORTED_UNREAD = NamedInvariant.of("AbortedRecordsUnread");
     static final NamedInvariant COMMITTED_READ = NamedInvariant.of("CommittedRecordsRead");

@@ -451,7 +451,7 @@ final class TransactionalProducer {
                         error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
                                 || mayHaveForgottenSequence(partition)
                                 || history.mayHaveRegressed(),
-                        IdempotentProducer.SEQUENCES_GAPLESS,
+                        History.SEQUENCES_GAPLESS,
                         "%s returned %s for %s",
                         partition,
                         error,
