@@ -47,6 +47,7 @@
     <module>broker</module>
     <module>commands/mirror</module>
     <module>commands</module>
+    <module>cluster-simulation</module>
     <module>testing</module>
     <module>tools</module>
     <module>package</module>
@@ -420,7 +421,7 @@
               <skipNotDeployed>false</skipNotDeployed>
               <skipAttach>true</skipAttach>
               <!-- These modules are not part of the archive. -->
-              <excludeArtifactId>odradek-sim,odradek-wire-generator,odradek-broker-parent,odradek-testing</excludeArtifactId>
+              <excludeArtifactId>odradek-sim,odradek-cluster-simulation,odradek-wire-generator,odradek-broker-parent,odradek-testing</excludeArtifactId>
             </configuration>
           </plugin>
         </plugins>

@@ -56,10 +56,10 @@ odradek_help_or_version "$base_dir" "$script" "$@"
 cd "$base_dir"
 source bin/odradek-jdk.sh
 jdk=$(odradek_find_jdk 2>&1) || { echo "$jdk"; exit 1; }
-module=broker
+module=cluster-simulation
 package=dev.odradek.broker.simulation
 main=SimulateClusters
-bugs=PlantedClusterBugsTest
+bugs=planted.PlantedClusterBugsTest
 case ${1:-} in
     --quorum)
         module=raft
@@ -82,7 +82,7 @@ for each in base sim wire log raft groups broker commands/mirror; do
     classes+=:$each/target/classes
 done
 # The modules of the broker, and their test fixtures.
-for each in broker/*/target/classes broker/*/target/test-classes; do
+for each in broker/*/target/classes broker/{.,*}/target/test-classes; do
     [ ! -d "$each" ] || classes+=:$each
 done
 if [ ! -d "$module/target/test-classes" ] || [ ! -d broker/target/lib ]; then

@@ -32,7 +32,6 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId><type>test-jar</type></dependency>
-    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><type>test-jar</type></dependency>
     <!-- Not on the broker's class path, but built before it: a complete broker has the S3 client, Avro and Protobuf. -->
     <dependency>

@@ -53,6 +53,7 @@
                 <dependency>org.apache.logging.log4j:*</dependency>
                 <!-- See the profile after-the-product. -->
                 <dependency>dev.odradek:odradek-package</dependency>
+                <dependency>dev.odradek:odradek-cluster-simulation</dependency>
               </ignoredUnusedDeclaredDependencies>
             </configuration>
           </execution>
@@ -178,14 +179,19 @@
   </build>
 
   <profiles>
-    <!-- Makes a parallel build finish the distribution before these tests start. It adds nothing to the class path. With
-         -Dtest=, this module runs on its own against the previous build. -->
+    <!-- Makes a parallel build finish the distribution, and the simulations that need all processors, before these tests start.
+         It adds nothing to the class path. With -Dtest=, this module runs on its own against the previous build. -->
     <profile>
       <id>after-the-product</id>
       <activation><property><name>!test</name></property></activation>
       <dependencies>
         <dependency>
           <groupId>dev.odradek</groupId><artifactId>odradek-package</artifactId><version>${project.version}</version>
+          <type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.odradek</groupId><artifactId>odradek-cluster-simulation</artifactId><version>${project.version}</version>
           <type>pom</type><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>

@@ -71,7 +71,9 @@ final class SettingTests {
     /// they show only how values are parsed.
     static List<Path> modules() throws IOException {
         try (Stream<Path> children = Files.list(Path.of("."))) {
-            return Stream.concat(Stream.of(Path.of(".")), children.sorted())
+            return Stream.concat(
+                            Stream.of(Path.of("."), Path.of("../cluster-simulation")),
+                            children.sorted())
                     .filter(folder -> Files.isDirectory(folder.resolve("src/test/java")))
                     .filter(folder -> !folder.endsWith("config"))
                     .toList();

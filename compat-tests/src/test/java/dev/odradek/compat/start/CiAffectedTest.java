@@ -26,6 +26,22 @@ class CiAffectedTest {
     }
 
     @Test
+    void commandSelectsTheTestsOfAllCommandsButNoSimulation() {
+        assertThat(planFor("commands/src/main/java/dev/odradek/broker/verify/VerifyTool.java"))
+                .contains("main commands", "product", "VerifyToolTest", "PortCheckTest")
+                .doesNotContain("simulate", "ServerTest");
+    }
+
+    @Test
+    void partOfTheSimulationSelectsItsUsersInOtherPackages() {
+        assertThat(
+                        planFor(
+                                "cluster-simulation/src/test/java/dev/odradek/broker/simulation/node/ClusterNode.java"))
+                .contains("simulate", "SimulationPackagesTest", "TamperedClusterTest")
+                .doesNotContain("ExposureTest");
+    }
+
+    @Test
     void changedTestSelectsNoOtherTestOfItsModule() {
         assertThat(planFor("log/src/test/java/dev/odradek/log/CleanerTest.java"))
                 .contains("tests log", "CleanerTest")

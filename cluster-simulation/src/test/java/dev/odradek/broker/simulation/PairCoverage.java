@@ -1,0 +1,43 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.simulation.cluster.Trait;
+import dev.odradek.sim.FaultKind;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Tracks which traits and faults have occurred in the same seed. Thread-safe.
+final class PairCoverage {
+    private final List<Enum<?>> all =
+            Stream.<Enum<?>>concat(Stream.of(Trait.values()), Stream.of(FaultKind.values()))
+                    .toList();
+    private final Map<Enum<?>, Set<Enum<?>>> partners = new HashMap<>();
+
+    synchronized void add(Collection<Trait> traits, Collection<FaultKind> faults) {
+        List<Enum<?>> present = new ArrayList<>(traits);
+        present.addAll(faults);
+        present.forEach(
+                each -> partners.computeIfAbsent(each, _ -> new HashSet<>()).addAll(present));
+    }
+
+    /// Returns a line for each trait or fault, with the later ones that it never met.
+    synchronized List<String> missing() {
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            Set<Enum<?>> met = partners.getOrDefault(all.get(i), Set.of());
+            List<Enum<?>> unmet =
+                    all.subList(i + 1, all.size()).stream()
+                            .filter(each -> !met.contains(each))
+                            .toList();
+            if (!unmet.isEmpty()) {
+                lines.add(all.get(i) + " with " + unmet);
+            }
+        }
+        return lines;
+    }
+}

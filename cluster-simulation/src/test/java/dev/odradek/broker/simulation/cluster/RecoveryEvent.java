@@ -1,0 +1,21 @@
+package dev.odradek.broker.simulation.cluster;
+
+/// The losses, the damage and the operator's remedies that [EventCounts] counts.
+public enum RecoveryEvent {
+    RUN_WITH_LOSS,
+    LEADER_ONLY_ACKNOWLEDGED,
+    REPLICA_READ_AGAIN,
+    DISK_REPLACED,
+    VOTER_REPLACED,
+    METADATA_LOG_DAMAGED,
+    METADATA_SNAPSHOT_DAMAGED,
+    AUXILIARY_FILE_DAMAGED,
+    LOG_SHORTENED,
+    SEGMENT_DAMAGED,
+    SEGMENTS_DELETED_BY_HAND,
+    DAMAGED_REPLICA_REASSIGNED,
+    SEGMENT_RESTORED,
+    UNCLEAN_ELECTION_REQUESTED,
+    EMPTY_RESTART_ALLOWED,
+    BROKER_UNREGISTERED
+}

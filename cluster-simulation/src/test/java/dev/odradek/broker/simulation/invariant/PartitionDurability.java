@@ -1,0 +1,361 @@
+package dev.odradek.broker.simulation.invariant;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.broker.partition.Leadership.Leading;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.simulation.node.ClusterNode;
+import dev.odradek.broker.simulation.node.ReplicaFiles;
+import dev.odradek.broker.simulation.node.Replicas;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.retain.RetentionConfig;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// The part of [Durability] that follows one partition through its elections.
+public final class PartitionDurability {
+    /// A replica with a damaged file leads only with all committed records that the others have,
+    /// because they would truncate or delete theirs to match.
+    public static final NamedInvariant DAMAGE_NEVER_SPREADS =
+            NamedInvariant.of("DamageNeverSpreads");
+
+    // The limit of a handover before a shutdown, from docs/reference/planned-moves.md.
+    private static final long HANDOVER_MS = 5_000;
+    // Half of the timeout of the simulated operator's requests.
+    private static final long REQUESTED_HANDOVER_MS = 2_500;
+    private static final long REQUEST_DELAY_MS_MAX = 30_000;
+    private static final String MIN_ISR = "min.insync.replicas";
+    private static final String UNCLEAN = "unclean.leader.election.enable";
+
+    public final TopicPartition name;
+    final Uuid topicId;
+    public final Lineage lineage = new Lineage();
+    public final Exposure exposure = new Exposure();
+    final DeletedPrefix deleted = new DeletedPrefix();
+    public final List<Lineage.Loss> losses = new ArrayList<>();
+
+    private final IntFunction<@Nullable ClusterNode> nodes;
+    private final TreeSet<Integer> uncleanEpochs = new TreeSet<>();
+    private final TreeSet<Integer> failoverEpochs = new TreeSet<>();
+    private final TreeSet<Integer> unobservedEpochs = new TreeSet<>();
+    private final TreeSet<Long> electionRequestsMs = new TreeSet<>();
+    private final Map<Integer, Integer> leadersByEpoch = new TreeMap<>();
+    private final TreeSet<Integer> everDamaged = new TreeSet<>();
+    private ClusterImage image = ClusterImage.EMPTY;
+    private @Nullable PartitionRegistration registration;
+    private @Nullable PartitionLog leaderLog;
+    private LogConfig config;
+    private boolean allowsUncleanElections;
+    private boolean isCompacted;
+    private boolean flushesEachRecord = true;
+
+    /// @param nodes returns null for a machine that is gone for good
+    PartitionDurability(Partition first, IntFunction<@Nullable ClusterNode> nodes) {
+        this.name = first.topicPartition();
+        this.topicId = first.topicId();
+        this.config = first.log().config();
+        this.nodes = nodes;
+    }
+
+    /// Follows the newest metadata.
+    void onImage(ClusterImage newest) {
+        PartitionRegistration before = registration;
+        PartitionRegistration now = newest.topics().partition(topicId, name.partition());
+        image = newest;
+        registration = now;
+        if (now == null) {
+            return;
+        }
+        leadersByEpoch.put(now.leaderEpoch(), now.leader());
+        exposure.limitCopies(minIsr(now));
+        if (before != null && !now.replicas().containsAll(before.replicas())) {
+            exposure.limitCopies(now.isr().size() + now.elr().size());
+        }
+        deleted.retainHolders(now.replicas());
+        allowsUncleanElections |=
+                config.replicas().uncleanLeaderElection() || Boolean.parseBoolean(stored(UNCLEAN));
+        if (allowsUncleanElections && now.leaderRecoveryState() == LeaderRecoveryState.RECOVERING) {
+            uncleanEpochs.add(now.leaderEpoch());
+        }
+        if (before == null || before.leaderEpoch() == now.leaderEpoch()) {
+            return;
+        }
+        boolean keepsLeader =
+                now.hasLeader()
+                        && now.leader() == before.leader()
+                        && now.leaderEpoch() == before.leaderEpoch() + 1;
+        if (!keepsLeader && !isHandover(before, now)) {
+            failoverEpochs.add(now.leaderEpoch());
+        }
+        for (int skipped = before.leaderEpoch() + 1; skipped < now.leaderEpoch(); skipped++) {
+            unobservedEpochs.add(skipped);
+            if (Exemption.ELECTION_NOT_OBSERVED.appliesIf(allowsUncleanElections)) {
+                uncleanEpochs.add(skipped);
+            }
+        }
+    }
+
+    private @Nullable String stored(String setting) {
+        return image.configs()
+                .ofTopic(name.topic())
+                .getOrDefault(setting, image.configs().value(ConfigResource.ALL_BROKERS, setting));
+    }
+
+    /// The leader and the controller may disagree for a while, and then the lower value counts.
+    private int minIsr(PartitionRegistration partition) {
+        if (!image.features().isElrEnabled()) {
+            return 1;
+        }
+        int minIsr =
+                Math.min(
+                        config.replicas().minInsyncReplicas(), Replicas.original(partition).size());
+        return stored(MIN_ISR) instanceof String value
+                ? Math.min(minIsr, Integer.parseInt(value))
+                : minIsr;
+    }
+
+    /// Whether `docs/reference/planned-moves.md` promises a handover for this change.
+    private boolean isHandover(PartitionRegistration before, PartitionRegistration now) {
+        ClusterNode node = nodes.apply(before.leader());
+        BrokerRegistration broker = image.broker(before.leader());
+        if (node == null
+                || broker == null
+                || broker.fenced()
+                || leaderLog == null
+                || (node.hasHadDiskTrouble(leaderLog.directory()) && !now.isr().contains(node.id))
+                || !now.hasLeader()
+                || uncleanEpochs.contains(now.leaderEpoch())
+                || (before.elr().contains(now.leader())
+                        && (now.replicas().contains(node.id) || broker.inControlledShutdown()))
+                || now.leaderEpoch() != before.leaderEpoch() + 1) {
+            return false;
+        }
+        long nowMs = node.machine.clock().monotonicMs();
+        if (broker.inControlledShutdown()) {
+            return nowMs - node.shutdownMs() < HANDOVER_MS;
+        }
+        // Such an election also completes a reassignment that waited for the handover.
+        if (mayHaveTimedOut(nowMs) || node.mayBeDemotedUrgently()) {
+            return false;
+        }
+        return !now.replicas().contains(node.id) || now.isr().contains(node.id);
+    }
+
+    /// Whether a requested election may have stopped waiting for the leader.
+    private boolean mayHaveTimedOut(long nowMs) {
+        return electionRequestsMs.floor(nowMs - REQUESTED_HANDOVER_MS) instanceof Long requestMs
+                && nowMs - requestMs <= REQUEST_DELAY_MS_MAX;
+    }
+
+    void onPreferredElectionRequested(long nowMs) {
+        electionRequestsMs.add(nowMs);
+    }
+
+    public void onUncleanElectionRequested() {
+        allowsUncleanElections = true;
+    }
+
+    /// Reads what a power cut has left of a replica. Where acknowledgements wait for a flush, it
+    /// must not matter.
+    void onPowerCut(ClusterNode node) {
+        if (!flushesEachRecord && isReplica(node)) {
+            exposure.onShortened(node.id, ReplicaFiles.intactEnd(node, name, lineage::epochAt));
+        }
+    }
+
+    /// Notes that some directories of a node were emptied, which may have held this partition.
+    public void onDiskReplaced(ClusterNode node) {
+        if (isReplica(node) && ReplicaFiles.directory(node, name) == null) {
+            exposure.onShortened(node.id, 0);
+            deleted.onCheckpointLost(node.id);
+        }
+    }
+
+    public void onDamaged(int brokerId) {
+        everDamaged.add(brokerId);
+    }
+
+    /// Whether a batch with a matching base offset was damaged on the leader of an epoch.
+    boolean wasDamagedOnLeader(int leaderEpoch, LongPredicate baseOffset) {
+        return leadersByEpoch.get(leaderEpoch) instanceof Integer leader
+                && exposure.wasDamaged(leader, baseOffset);
+    }
+
+    private boolean isReplica(ClusterNode node) {
+        return registration != null && registration.replicas().contains(node.id);
+    }
+
+    /// Follows a replica that considers itself the leader.
+    ///
+    /// @throws ViolationException if records are lost or have returned, and that is not permitted
+    void onLeader(ClusterNode node, PartitionLog log, Leading leading) {
+        Lineage.Term term = lineage.term(leading.epoch());
+        if (term == null) {
+            term = begin(node, log, leading);
+        }
+        term.logStart = log.logStartOffset();
+        term.logEnd = Math.max(term.logEnd, log.logEndOffset());
+        judge(lineage.commit(term, log.highWatermark()), node, leading);
+        deleted.onLogStart(term.logStart, mayExpire(log.config()));
+        ViolationException.check(
+                !everDamaged.contains(node.id) || term.logStart <= deleted.retainedFrom(),
+                DAMAGE_NEVER_SPREADS,
+                "%s leads %s, although no record from offset %d on was deleted",
+                node,
+                log,
+                deleted.retainedFrom());
+        // docs/reference/remote-log-metadata.md promises flushes, whatever the configuration is.
+        flushesEachRecord &=
+                log.config().flush().messages() == 1
+                        || name.topic().equals(InternalTopics.REMOTE_LOG_METADATA);
+        isCompacted |= log.config().compaction().enabled();
+        if (term.equals(lineage.newest())) {
+            config = log.config();
+            leaderLog = log;
+            onIsr(leading);
+        }
+    }
+
+    private Lineage.Term begin(ClusterNode node, PartitionLog log, Leading leading) {
+        int epoch = leading.epoch();
+        if (allowsUncleanElections
+                && !isEligible(node.id)
+                && Exemption.ELECTION_NOT_OBSERVED.appliesIf(
+                        registration != null && registration.leaderEpoch() < epoch)) {
+            uncleanEpochs.add(epoch);
+        }
+        int replacedEpoch = lineage.newest() instanceof Lineage.Term newest ? newest.epoch : -1;
+        boolean isUnclean = hasBetween(uncleanEpochs, Math.min(replacedEpoch, epoch - 1), epoch);
+        long mayLoseFrom = isUnclean ? 0 : exposure.mayLoseFrom(unreachableReplicas());
+        Lineage.Loss loss =
+                lineage.begin(
+                        epoch,
+                        node.id,
+                        leading.startOffset(),
+                        log.epochs().epochForOffset(leading.startOffset() - 1),
+                        mayLoseFrom);
+        judge(loss, node, leading);
+        if (isUnclean || loss != null) {
+            exposure.limitCopies(1);
+        }
+        if (exposure.isImpaired(node.id)) {
+            failoverEpochs.add(epoch);
+        }
+        if (epoch > replacedEpoch) {
+            deleted.onElected(name, node.id, log.logStartOffset(), !losses.isEmpty());
+        }
+        return requireNonNull(lineage.term(epoch));
+    }
+
+    private void judge(Lineage.@Nullable Loss loss, ClusterNode node, Leading leading) {
+        if (loss != null) {
+            ViolationException.check(
+                    Exemption.PERMITTED_LOSS.appliesIf(loss.isPermitted()),
+                    everDamaged.contains(node.id)
+                            ? DAMAGE_NEVER_SPREADS
+                            : ReplicationLedger.LEADER_COMPLETENESS,
+                    "the newest leader of %s lacks the committed offsets %d to %d, with %s; %s is %s",
+                    name,
+                    loss.from(),
+                    loss.until() - 1,
+                    exposure,
+                    node,
+                    leading);
+            losses.add(loss);
+        }
+    }
+
+    private void onIsr(Leading leading) {
+        if (registration == null) {
+            return;
+        }
+        int minIsr = minIsr(registration);
+        exposure.limitCopies(minIsr);
+        if (registration.partitionEpoch() == leading.partitionEpoch()) {
+            exposure.onIsr(
+                    leading.isr().stream()
+                            .filter(id ->
+                                    nodes.apply(id) instanceof ClusterNode member
+                                            && member.isServing())
+                            .toList(),
+                    leading.replicas(),
+                    minIsr);
+        }
+    }
+
+    private List<Integer> unreachableReplicas() {
+        PartitionRegistration partition = registration;
+        return partition == null
+                ? List.of()
+                : partition.replicas().stream()
+                        .filter(id -> !Replicas.isOnline(image, partition, id))
+                        .toList();
+    }
+
+    /// Coordinators delete records of their own topics.
+    private boolean mayExpire(LogConfig current) {
+        RetentionConfig retention = current.retention();
+        return name.topic().startsWith("__")
+                || current.tiering().enabled()
+                || retention.retentionBytes() >= 0
+                || (retention.retentionMs() >= 0
+                        && retention.retentionMs() < RetentionConfig.DEFAULTS.retentionMs());
+    }
+
+    /// See [Durability#isRedundant].
+    boolean isRedundant(int brokerId) {
+        List<Integer> replicas = registration == null ? List.of() : registration.replicas();
+        return !replicas.contains(brokerId)
+                || (replicas.size() > 1
+                        && replicas.stream()
+                                .noneMatch(id -> id != brokerId && exposure.isImpaired(id)));
+    }
+
+    boolean isEligible(int brokerId) {
+        return registration != null
+                && (registration.isr().contains(brokerId) || registration.elr().contains(brokerId));
+    }
+
+    public boolean isCompacted() {
+        return isCompacted;
+    }
+
+    /// See [MissingRecords#isLost].
+    boolean isLost(long offset, int earlierLosses) {
+        return losses.size() > earlierLosses
+                && losses.stream().skip(earlierLosses).anyMatch(loss -> loss.contains(offset));
+    }
+
+    /// See [MissingRecords#isLostInFailover].
+    boolean isLostInFailover(long offset) {
+        return lineage.wasDropped(
+                offset,
+                (leader, successor) ->
+                        hasBetween(failoverEpochs, leader.epoch, successor.epoch)
+                                || Exemption.ELECTION_NOT_OBSERVED.appliesIf(
+                                        hasBetween(
+                                                unobservedEpochs, leader.epoch, successor.epoch)));
+    }
+
+    private static boolean hasBetween(TreeSet<Integer> epochs, int after, int last) {
+        return epochs.higher(after) instanceof Integer next && next <= last;
+    }
+}

@@ -1,0 +1,94 @@
+package dev.odradek.broker.simulation.invariant;
+
+import dev.odradek.wire.TopicPartition;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// Constructed histories of producers and consumers that the checks must reject.
+class RecordHistoriesTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    private final History history = new History();
+    private final TransactionHistory transactions = new TransactionHistory();
+
+    @Test
+    void detectsAcknowledgedRecordThatNoConsumerFinds() {
+        history.acknowledged(ORDERS, 10, 0);
+        history.read(ORDERS, 10, 0);
+        history.check();
+        history.acknowledged(ORDERS, 11, 1);
+
+        History.ACKNOWLEDGED_KEPT.assertViolatedBy(history::check);
+    }
+
+    @Test
+    void detectsAcknowledgedRecordThatOneReplicaLacks() {
+        history.acknowledged(ORDERS, 10, 0);
+        history.checkReplica(ORDERS, "leader", Map.of(0L, 10L));
+
+        History.ACKNOWLEDGED_KEPT.assertViolatedBy(
+                () -> history.checkReplica(ORDERS, "follower", Map.of()));
+    }
+
+    @Test
+    void detectsRecordThatDisappearsAfterItWasRead() {
+        history.read(ORDERS, 10, 0);
+
+        History.NO_TRUNCATION_SEEN.assertViolatedBy(
+                () -> history.checkReplica(ORDERS, "leader", Map.of()));
+    }
+
+    @Test
+    void detectsDuplicate() {
+        history.read(ORDERS, 10, 0);
+
+        History.WRITTEN_ONCE.assertViolatedBy(() -> history.read(ORDERS, 10, 1));
+    }
+
+    @Test
+    void detectsReplacedRecord() {
+        history.acknowledged(ORDERS, 10, 0);
+
+        History.OFFSETS_AGREE.assertViolatedBy(() -> history.read(ORDERS, 11, 0));
+    }
+
+    @Test
+    void detectsReordering() {
+        history.read(ORDERS, 11, 0);
+        history.read(ORDERS, 10, 1);
+
+        History.ORDER_KEPT.assertViolatedBy(history::check);
+    }
+
+    @Test
+    void detectsCommittedTransactionUntilItIsWhollyVisible() {
+        write(10, 11).ended(true);
+
+        TransactionHistory.COMMITTED_READ.assertViolatedBy(this::checkTransactions);
+        transactions.read(ORDERS, 10, 0);
+        TransactionHistory.WHOLE_OR_NOT_AT_ALL.assertViolatedBy(this::checkTransactions);
+        transactions.read(ORDERS, 11, 1);
+        checkTransactions();
+    }
+
+    @Test
+    void detectsRecordsAndOffsetsOfAbortedTransaction() {
+        write(10).ended(false);
+        transactions.committedOffset("copier", 1);
+
+        TransactionHistory.ABORTED_UNREAD.assertViolatedBy(() -> transactions.read(ORDERS, 10, 0));
+        TransactionHistory.OFFSETS_MATCH_OUTPUT.assertViolatedBy(this::checkTransactions);
+    }
+
+    private TransactionHistory.Transaction write(long... values) {
+        var transaction = transactions.begun("copier", true, 0, 1);
+        for (long value : values) {
+            transactions.writes(transaction, value);
+        }
+        return transaction;
+    }
+
+    private void checkTransactions() {
+        transactions.check(_ -> false);
+    }
+}

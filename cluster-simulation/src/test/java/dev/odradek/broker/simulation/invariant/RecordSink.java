@@ -1,0 +1,13 @@
+package dev.odradek.broker.simulation.invariant;
+
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.record.RecordCursor;
+
+/// Receives the records that a consumer has read.
+public interface RecordSink {
+    /// @param record valid only during the call
+    void read(TopicPartition partition, RecordCursor record);
+
+    /// Reports that everything before `offset` has been read.
+    void readTo(TopicPartition partition, long offset);
+}

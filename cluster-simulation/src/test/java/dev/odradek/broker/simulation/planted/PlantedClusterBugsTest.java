@@ -1,0 +1,113 @@
+package dev.odradek.broker.simulation.planted;
+
+import dev.odradek.broker.simulation.ClusterRun;
+import dev.odradek.broker.simulation.cluster.Preset;
+import dev.odradek.broker.simulation.cluster.Scenario;
+import dev.odradek.broker.simulation.cluster.Trait;
+import dev.odradek.broker.simulation.scripted.EvacuationSpeedTest;
+import dev.odradek.sim.planted.PlantedBug;
+import dev.odradek.sim.planted.PlantedBugSuite;
+import dev.odradek.sim.planted.Simulation;
+import java.util.List;
+
+/// Checks that the cluster simulations find planted bugs.
+class PlantedClusterBugsTest extends PlantedBugSuite {
+    private static final int MAX_BROKERS = 3;
+    private static final int MAX_SEEDS = 100;
+    private static final int MAX_BALANCER_SEEDS = 300;
+
+    @Override
+    protected List<Simulation> simulations() {
+        return List.of(
+                cluster(Preset.PLAIN, PlantedClusterBugs.ALL),
+                cluster(Preset.LOSSES, PlantedClusterBugs.UNDER_FREQUENT_FAULTS),
+                cluster(
+                        Preset.LOSSES,
+                        PlantedClusterBugs.AFTER_UNCLEAN_ELECTIONS,
+                        Trait.UNCLEAN_ELECTIONS),
+                cluster(Preset.LOSSES, PlantedLossBugs.ALL),
+                cluster(Preset.DAMAGE, PlantedLossBugs.IN_REPAIRS),
+                cluster(Preset.TRANSACTIONS, PlantedTransactionBugs.ALL),
+                cluster(
+                        Preset.COORDINATORS,
+                        PlantedTransactionBugs.UNDER_CHURN,
+                        Trait.TRANSACTIONS),
+                cluster(Preset.GROUPS, PlantedGroupBugs.ALL),
+                cluster(Preset.COORDINATORS, PlantedGroupBugs.UNDER_CHURN, Trait.GROUPS),
+                cluster(Preset.SHARES, PlantedShareBugs.ALL),
+                cluster(
+                        Preset.COORDINATORS,
+                        PlantedShareBugs.AFTER_UNCLEAN_ELECTIONS,
+                        Trait.SHARE_GROUPS,
+                        Trait.UNCLEAN_ELECTIONS,
+                        Trait.CALM),
+                cluster(Preset.UPGRADES, PlantedUpgradeBugs.ALL),
+                cluster(Preset.PIPELINE, PlantedPipelineBugs.ALL),
+                cluster(
+                        Preset.ALL,
+                        PlantedPipelineBugs.WITH_DEAD_LETTERS,
+                        Trait.QUOTAS,
+                        Trait.SHARE_GROUPS,
+                        Trait.DEAD_LETTERS),
+                cluster(Preset.SLOW, PlantedSlowBugs.ALL),
+                cluster(Preset.SLOW, PlantedSlowBugs.WITH_ONE_REPLICA, Trait.ONE_REPLICA),
+                cluster(Preset.COMPACTION, PlantedCompactionBugs.ALL),
+                cluster(Preset.REGISTRY, PlantedRegistryBugs.ALL),
+                cluster(Preset.LEGACY, PlantedLegacyBugs.ALL),
+                cluster(Preset.MIRROR, PlantedMirrorBugs.ALL),
+                cluster(Preset.TIERING, PlantedTierBugs.ALL),
+                cluster(
+                        Preset.TIERING,
+                        PlantedTierBugs.AFTER_UNCLEAN_ELECTIONS,
+                        Trait.UNCLEAN_ELECTIONS),
+                cluster(
+                        Preset.TIERING,
+                        PlantedTierBugs.AFTER_POWER_CUTS,
+                        Trait.DATA_LOSS,
+                        Trait.FREQUENT_FAULTS),
+                cluster(Preset.TIERING, PlantedTierBugs.IN_CALM_CLUSTERS, Trait.CALM),
+                new Simulation(
+                        _ -> new EvacuationSpeedTest().drainKeepsAllTargetsBusy(),
+                        1,
+                        PlantedBalancerBugs.IN_DRAIN),
+                cluster(Preset.IMPAIRMENTS, PlantedBalancerBugs.UNDER_IMPAIRMENTS),
+                cluster(Preset.BALANCER, PlantedBalancerBugs.ALL),
+                new Simulation(
+                        seed -> new ClusterRun(Preset.BALANCER, seed, MAX_BROKERS).run(),
+                        PlantedClusterBugsTest::demotesUnderAcksOne,
+                        MAX_SEEDS,
+                        PlantedHandoverBugsTest.IN_DEMOTIONS),
+                cluster(
+                        Preset.LOSSES,
+                        PlantedHandoverBugsTest.IN_SHUTDOWNS,
+                        Trait.ACKS_ONE,
+                        Trait.DISTURBED_SHUTDOWNS),
+                cluster(Preset.BALANCER, PlantedBalancerBugs.WITH_TWO_LOG_DIRS, Trait.TWO_LOG_DIRS),
+                cluster(Preset.BALANCER, PlantedBalancerBugs.IN_CALM_CLUSTERS, Trait.CALM));
+    }
+
+    /// Excludes the console, net and security tests. They do not exercise replication, and some
+    /// need their own working directory.
+    @Override
+    protected boolean isUnitTest(String className) {
+        return super.isUnitTest(className)
+                && !className.matches(".*\\.(console|net|security)\\..*");
+    }
+
+    /// @param needed the traits without which a seed is skipped
+    private static Simulation cluster(Preset preset, List<PlantedBug> bugs, Trait... needed) {
+        return new Simulation(
+                seed -> new ClusterRun(preset, seed, MAX_BROKERS).run(),
+                seed ->
+                        ClusterRun.scenarioOf(preset, seed, MAX_BROKERS)
+                                .traits()
+                                .containsAll(List.of(needed)),
+                preset == Preset.BALANCER ? MAX_BALANCER_SEEDS : MAX_SEEDS,
+                bugs);
+    }
+
+    private static boolean demotesUnderAcksOne(long seed) {
+        Scenario scenario = ClusterRun.scenarioOf(Preset.BALANCER, seed, MAX_BROKERS);
+        return scenario.has(Trait.ACKS_ONE) && ClusterRun.setupOf(scenario, seed).hasSlowBroker;
+    }
+}

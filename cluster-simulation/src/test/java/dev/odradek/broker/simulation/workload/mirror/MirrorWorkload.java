@@ -1,0 +1,271 @@
+package dev.odradek.broker.simulation.workload.mirror;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.simulation.cluster.SimCluster;
+import dev.odradek.broker.simulation.cluster.Workload;
+import dev.odradek.broker.simulation.node.ClusterNode;
+import dev.odradek.broker.simulation.node.ClusterPlan;
+import dev.odradek.broker.simulation.node.MatchingReplicas;
+import dev.odradek.broker.simulation.node.Timeline;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// Mirrors a [SourceCluster] into the simulated cluster, and then stops the mirror: during the
+/// faults or after them, as planned or with `--now`.
+public final class MirrorWorkload implements Workload {
+    public static final NamedInvariant PLANNED_STOP_LOSES_NOTHING =
+            NamedInvariant.of("PlannedStopLosesNothing");
+    public static final NamedInvariant HALTS_ONLY_WITH_CAUSE =
+            NamedInvariant.of("MirrorHaltsOnlyWithCause");
+    public static final NamedInvariant CATCHES_UP = NamedInvariant.of("MirrorCatchesUp");
+
+    private static final long CHECK_MS = 250;
+    private static final int PLANNED_STOPS_MAX = 2;
+    private static final long LAST_TRANSACTION_MS_MAX = 6_000;
+
+    private final SimCluster cluster;
+    private final SplittableRandom random;
+    private final SourceCluster source;
+    private final MirrorCommands commands;
+    private final MirrorClients clients;
+    private final boolean isPlanned;
+    private final MatchingReplicas leaders =
+            new MatchingReplicas((_, replica) ->
+                    replica.isLeader()
+                            && replica.topicPartition()
+                                    .topic()
+                                    .startsWith(ClusterPlan.MIRROR_PREFIX));
+    private final Map<TopicPartition, MirroredPartition> copies = new TreeMap<>();
+    private final Map<String, TopicMirror> mirrors = new TreeMap<>();
+    private final Set<String> halted = new TreeSet<>();
+    // The topics that were stopped with `--now`.
+    private final Set<String> abandoned = new TreeSet<>();
+    private int stops;
+    private long metadataOffset;
+    private boolean hasStopBegun;
+    private boolean isEnded;
+
+    public MirrorWorkload(SimCluster cluster) {
+        this.cluster = cluster;
+        this.random = cluster.newRandom();
+        this.source = new SourceCluster(cluster);
+        this.commands = new MirrorCommands(cluster, source);
+        this.clients =
+                new MirrorClients(
+                        cluster,
+                        source,
+                        this::copy,
+                        topic -> halted.contains(topic) && !mirrors.containsKey(topic));
+        this.isPlanned = random.nextBoolean();
+        cluster.timeline.afterEachStep(this::inspect);
+    }
+
+    private MirroredPartition copy(TopicPartition name) {
+        return copies.computeIfAbsent(name, _ -> new MirroredPartition(name, cluster, source));
+    }
+
+    private void inspect() {
+        if (metadataOffset != cluster.durability.metadataOffset()) {
+            metadataOffset = cluster.durability.metadataOffset();
+            source.topics.keySet().forEach(this::inspectStage);
+        }
+        if (hasStopBegun
+                && mirrors.values().stream()
+                        .anyMatch(each -> each.stage() == TopicMirror.Stage.CLOSING)) {
+            commands.maybeInterruptStop();
+        }
+        for (ClusterNode node : cluster.state.nodes()) {
+            for (Partition each : leaders.on(node)) {
+                cluster.durability.discardBefore(
+                        cluster.durability.of(each), source.highestStart(each.topicPartition()));
+                copy(each.topicPartition()).inspect(node, each.log());
+            }
+        }
+    }
+
+    private void inspectStage(String topic) {
+        TopicMirror mirror = TopicMirror.of(cluster.durability.image(), topic);
+        if (mirror == null) {
+            mirrors.remove(topic);
+            return;
+        }
+        mirrors.put(topic, mirror);
+        if (!mirror.haltReason().isEmpty() && halted.add(topic)) {
+            cluster.events.count(MirrorEvent.MIRROR_HALTED);
+            ViolationException.check(
+                    source.mayHalt(topic)
+                            || Exemption.MIRROR_LOST_RECORDS.appliesIf(
+                                    cluster.durability.hasLostIn(topic)),
+                    HALTS_ONLY_WITH_CAUSE,
+                    "%s has halted: %s",
+                    topic,
+                    mirror.haltReason());
+        }
+    }
+
+    @Override
+    public void begin() {
+        cluster.note("mirror: the source has " + (source.isOld ? "old" : "current") + " versions");
+        source.run();
+        commands.begin();
+        clients.begin();
+        if (random.nextBoolean()) {
+            cluster.scheduleUnlessHealed(
+                    random.nextLong(cluster.setup.faultsMs / 3, cluster.setup.faultsMs),
+                    this::beginStop);
+        }
+    }
+
+    private void beginStop() {
+        if (mirrors.isEmpty()) {
+            return;
+        }
+        hasStopBegun = true;
+        if (isPlanned) {
+            source.freeze();
+            cluster.operator.schedule(
+                    random.nextLong(LAST_TRANSACTION_MS_MAX), source::endTransactions);
+        }
+        repeatStop();
+    }
+
+    /// Follows the manual: a failed stop is run again, and a topic that has halted or whose source
+    /// has lost records needs `--now`.
+    private void repeatStop() {
+        if (isEnded) {
+            return;
+        }
+        if (!commands.isStopping() && !mirrors.isEmpty()) {
+            List<String> forced =
+                    mirrors.keySet().stream()
+                            .filter(topic ->
+                                    !isPlanned
+                                            || halted.contains(topic)
+                                            || (source.mayHalt(topic)
+                                                    && stops >= PLANNED_STOPS_MAX))
+                            .toList();
+            abandoned.addAll(forced);
+            stops++;
+            if (forced.isEmpty()) {
+                commands.stop(
+                        anyOf(
+                                source.topics.keySet().stream()
+                                        .filter(topic -> !abandoned.contains(topic))
+                                        .toList()),
+                        true,
+                        () -> cluster.events.count(MirrorEvent.STOPPED_AS_PLANNED));
+            } else {
+                commands.stop(
+                        anyOf(forced), false, () -> cluster.events.count(MirrorEvent.STOPPED_NOW));
+            }
+        }
+        cluster.operator.schedule(CHECK_MS, this::repeatStop);
+    }
+
+    private static Pattern anyOf(List<String> topics) {
+        return Pattern.compile(String.join("|", topics));
+    }
+
+    @Override
+    public void end() {
+        source.freeze();
+    }
+
+    @Override
+    public void settle() {
+        if (!hasStopBegun) {
+            cluster.timeline.awaitPassing(
+                    CHECK_MS, () -> source.logs().forEach(this::checkCaughtUp));
+            cluster.events.count(MirrorEvent.MIRROR_CAUGHT_UP);
+            beginStop();
+        }
+        cluster.timeline.awaitPassing(CHECK_MS, this::checkStopped);
+        commands.end();
+        cluster.timeline.awaitPassing(
+                CHECK_MS,
+                () -> {
+                    checkStopped();
+                    source.logs().forEach(this::checkWritable);
+                });
+        if (isPlanned) {
+            // Nothing copies any more. This waits only for the client to read the offsets.
+            cluster.timeline.awaitPassing(
+                    CHECK_MS, () -> source.logs().forEach(this::checkComplete));
+        }
+        isEnded = true;
+        clients.end();
+    }
+
+    private void checkCaughtUp(SourceLog log) {
+        if (halted.contains(log.name.topic())) {
+            return;
+        }
+        long start = cluster.durability.logStart(log.name);
+        long end =
+                cluster.durability.of(log.name).map(each -> each.lineage.committed()).orElse(-1L);
+        ViolationException.check(
+                end == log.end && start >= log.start,
+                CATCHES_UP,
+                "%s is copied from %d until %d; %s",
+                log,
+                start,
+                end,
+                commands);
+        copy(log.name).checkLeadsTo(log.batches.isEmpty() ? null : log.batches.getLast(), start);
+    }
+
+    private void checkStopped() {
+        ViolationException.check(
+                mirrors.isEmpty() && !commands.isStopping(),
+                Timeline.PROGRESS,
+                "%s are still mirrors; %s",
+                mirrors,
+                commands);
+    }
+
+    private void checkWritable(SourceLog log) {
+        ViolationException.check(
+                clients.hasWritten(log.name) || cluster.durability.of(log.name).isEmpty(),
+                Timeline.PROGRESS,
+                "%s is not writable after the stop",
+                log.name);
+        copy(log.name).checkNoOpenTransaction();
+    }
+
+    private void checkComplete(SourceLog log) {
+        MirroredPartition copy = copy(log.name);
+        if (abandoned.contains(log.name.topic()) || copy.hasLost()) {
+            return;
+        }
+        ViolationException.check(
+                copy.copiedEnd() == log.end && !copy.hasOwnMarker(),
+                PLANNED_STOP_LOSES_NOTHING,
+                "%s is copied until %d%s; %s",
+                log,
+                copy.copiedEnd(),
+                copy.hasOwnMarker() ? ", and a transaction was aborted" : "",
+                commands);
+        ViolationException.check(
+                clients.hasOffsetOfSource(log.name)
+                        || Exemption.SOURCE_LOST_RECORDS.appliesIf(
+                                source.mayHalt(log.name.topic())),
+                PLANNED_STOP_LOSES_NOTHING,
+                "the group lacks %s of %s; %s",
+                source.offsets.get(log.name),
+                log.name,
+                commands);
+        copy.checkLeadsTo(
+                log.batches.isEmpty() ? null : log.batches.getLast(),
+                cluster.durability.logStart(log.name));
+    }
+}

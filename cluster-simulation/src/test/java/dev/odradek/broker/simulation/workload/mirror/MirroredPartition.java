@@ -1,0 +1,239 @@
+package dev.odradek.broker.simulation.workload.mirror;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.broker.simulation.cluster.SimCluster;
+import dev.odradek.broker.simulation.node.ClusterNode;
+import dev.odradek.broker.simulation.node.ReplicaFiles;
+import dev.odradek.broker.simulation.workload.mirror.SourceBatch.Entry;
+import dev.odradek.broker.simulation.workload.mirror.SourceBatch.Kind;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EndTxnMarker;
+import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.RecordCursor;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Compares each batch that one partition of a mirror commits with the true history of the source.
+public final class MirroredPartition {
+    public static final NamedInvariant MATCHES_SOURCE = NamedInvariant.of("MirrorMatchesSource");
+    public static final NamedInvariant NO_SILENT_GAP = NamedInvariant.of("NoSilentGap");
+    public static final NamedInvariant ONE_WRITER = NamedInvariant.of("OneWriter");
+    public static final NamedInvariant STOP_ENDS_TRANSACTIONS =
+            NamedInvariant.of("StopEndsTransactions");
+
+    /// The timestamp of the batches that clients write to the target. The source has only later
+    /// ones.
+    static final long CLIENT_TIMESTAMP_MS = SimClock.WALL_START_MS - 1;
+
+    private static final int BATCH_BYTES_MAX = 1024;
+
+    private final TopicPartition name;
+    private final SimCluster cluster;
+    private final SourceCluster source;
+    private final RecordCursor cursor = new RecordCursor(BATCH_BYTES_MAX);
+    private final Set<Long> openTransactions = new TreeSet<>();
+    private final Set<Long> liveKeys = new HashSet<>();
+    private @Nullable SourceBatch last;
+    private long end;
+    private long copiedEnd;
+    private boolean hasClientWrite;
+    private boolean hasOwnMarker;
+
+    MirroredPartition(TopicPartition name, SimCluster cluster, SourceCluster source) {
+        this.name = name;
+        this.cluster = cluster;
+        this.source = source;
+    }
+
+    /// Returns the offset after the last batch that a copier wrote.
+    long copiedEnd() {
+        return copiedEnd;
+    }
+
+    /// Whether a stop has aborted a transaction.
+    boolean hasOwnMarker() {
+        return hasOwnMarker;
+    }
+
+    boolean hasLost() {
+        return Exemption.MIRROR_LOST_RECORDS.appliesIf(cluster.durability.hasLost(name));
+    }
+
+    void inspect(ClusterNode node, PartitionLog log) {
+        if (log.logStartOffset() > source.highestStart(name)) {
+            ViolationException.check(
+                    log.logStartOffset() <= cluster.durability.retainedFrom(name) || hasLost(),
+                    NO_SILENT_GAP,
+                    "%s on %s starts after the source's offset %d",
+                    log,
+                    node,
+                    source.highestStart(name));
+        }
+        if (log.highWatermark() > end) {
+            ReplicaFiles.scan(
+                    node.machine.disk(),
+                    log,
+                    end,
+                    log.highWatermark(),
+                    batch -> onCommitted(batch, log.logStartOffset()));
+        }
+    }
+
+    private void onCommitted(RecordBatchView batch, long logStart) {
+        if (batch.baseOffset() < end) {
+            return;
+        }
+        end = batch.nextOffset();
+        SourceBatch original = source.batchesByTimestamp.get(batch.maxTimestamp());
+        if (batch.maxTimestamp() == CLIENT_TIMESTAMP_MS) {
+            hasClientWrite = true;
+        } else if (batch.recordCount() > 0
+                && kindOf(batch) == Kind.ABORT
+                && (original == null
+                        || original.kind != Kind.ABORT
+                        || original.baseOffset() != batch.baseOffset())) {
+            // A marker of the stop, whose offset and time may equal those of an uncopied batch.
+            hasOwnMarker = true;
+            cluster.events.count(MirrorEvent.COPIED_TRANSACTION_ABORTED);
+            ViolationException.check(
+                    !openTransactions.remove(batch.producerId()) || !hasClientWrite || hasLost(),
+                    STOP_ENDS_TRANSACTIONS,
+                    "%s was writable before the abort at offset %d",
+                    name,
+                    batch.baseOffset());
+        } else {
+            ViolationException.check(
+                    !(hasClientWrite || hasOwnMarker) || hasLost(),
+                    ONE_WRITER,
+                    "%s has the copied %s after a write of its own",
+                    name,
+                    batch);
+            copiedEnd = end;
+            if (batch.recordCount() > 0) {
+                ViolationException.check(
+                        original != null
+                                && original.kind == kindOf(batch)
+                                && (original.baseOffset() == batch.baseOffset()
+                                        || batch.baseOffset() <= source.highestStart(name))
+                                && original.nextOffset() == end,
+                        MATCHES_SOURCE,
+                        "%s has %s for %s",
+                        name,
+                        batch,
+                        original);
+                onCopied(batch, requireNonNull(original), logStart);
+            }
+        }
+    }
+
+    private Kind kindOf(RecordBatchView batch) {
+        if (!batch.isControl()) {
+            return batch.isTransactional() ? Kind.TRANSACTIONAL : Kind.PLAIN;
+        }
+        cursor.open(batch).next();
+        EndTxnMarker marker = ControlRecords.endTxnMarker(cursor);
+        ViolationException.check(
+                marker != null, MATCHES_SOURCE, "%s has the foreign control batch %s", name, batch);
+        return requireNonNull(marker).committed() ? Kind.COMMIT : Kind.ABORT;
+    }
+
+    private void onCopied(RecordBatchView batch, SourceBatch original, long logStart) {
+        cluster.events.count(MirrorEvent.BATCH_COPIED);
+        checkLeadsTo(original.previous, logStart);
+        last = original;
+        if (original.isMarker()) {
+            openTransactions.remove(batch.producerId());
+            return;
+        }
+        if (batch.isTransactional()) {
+            openTransactions.add(batch.producerId());
+        }
+        List<Entry> entries = new ArrayList<>();
+        cursor.open(batch);
+        while (cursor.next()) {
+            var entry =
+                    new Entry(
+                            cursor.offset(),
+                            cursor.buffer().getLong(cursor.keyAt()),
+                            cursor.value() == null
+                                    ? Entry.TOMBSTONE
+                                    : cursor.buffer().getLong(cursor.valueAt()));
+            entries.add(entry);
+            if (entry.value() == Entry.TOMBSTONE) {
+                liveKeys.remove(entry.key());
+            } else if (!batch.isTransactional()) {
+                // The source never compacts the others, so they outlive a tombstone there too.
+                liveKeys.add(entry.key());
+            }
+        }
+        ViolationException.check(
+                original.entries.containsAll(entries)
+                        && (original.retained.stream()
+                                        .filter(entry -> entry.offset() >= batch.baseOffset())
+                                        .allMatch(entries::contains)
+                                || hasLost()),
+                MATCHES_SOURCE,
+                "%s has %s instead of %s",
+                name,
+                entries,
+                original.entries);
+    }
+
+    /// Checks that the history that ends with `newest` includes the last copied batch, and that the
+    /// copy needs none of the batches between the two.
+    void checkLeadsTo(@Nullable SourceBatch newest, long logStart) {
+        if (hasLost()) {
+            return;
+        }
+        SourceBatch copied = last != null && last.nextOffset() > logStart ? last : null;
+        long from = last == null ? 0 : last.nextOffset();
+        SourceBatch each = newest;
+        for (; each != null && each.baseOffset() >= from; each = each.previous) {
+            boolean isNeeded =
+                    each.kind != Kind.FOREIGN_CONTROL
+                            && (!each.retained.isEmpty()
+                                    || each.expiredTombstones.stream()
+                                            .anyMatch(entry -> liveKeys.contains(entry.key())));
+            ViolationException.check(
+                    !isNeeded || (last == null && each.isBeforeLogStart),
+                    NO_SILENT_GAP,
+                    "%s lacks %s with %s, after %s",
+                    name,
+                    each,
+                    each.retained,
+                    last);
+        }
+        if (copied != null && !copied.equals(each)) {
+            ViolationException.check(
+                    Exemption.COMPARED_BATCH_GONE.appliesIf(
+                            each == null
+                                    || !each.isServed()
+                                    || each.nextOffset() <= copied.baseOffset()),
+                    NO_SILENT_GAP,
+                    "%s has %s, which the source has replaced with %s",
+                    name,
+                    copied,
+                    each);
+        }
+    }
+
+    void checkNoOpenTransaction() {
+        ViolationException.check(
+                openTransactions.isEmpty() || hasLost(),
+                STOP_ENDS_TRANSACTIONS,
+                "%s is writable with open transactions of %s",
+                name,
+                openTransactions);
+    }
+}
