@@ -48,6 +48,7 @@
     <module>commands/mirror</module>
     <module>commands</module>
     <module>cluster-simulation</module>
+    <module>repository-checks</module>
     <module>testing</module>
     <module>tools</module>
     <module>package</module>
@@ -421,7 +422,7 @@
               <skipNotDeployed>false</skipNotDeployed>
               <skipAttach>true</skipAttach>
               <!-- These modules are not part of the archive. -->
-              <excludeArtifactId>odradek-sim,odradek-cluster-simulation,odradek-wire-generator,odradek-broker-parent,odradek-testing</excludeArtifactId>
+              <excludeArtifactId>odradek-sim,odradek-cluster-simulation,odradek-repository-checks,odradek-wire-generator,odradek-broker-parent,odradek-testing</excludeArtifactId>
             </configuration>
           </plugin>
         </plugins>

@@ -17,15 +17,6 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
-    <!-- BuildChecksTest runs the compiler checks with these dependencies. -->
-    <dependency>
-      <groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -43,22 +34,6 @@
               <executable>bash</executable>
               <addOutputToClasspath>false</addOutputToClasspath>
               <arguments><argument>${project.basedir}/../.mvn/javac-cache.sh</argument><classpath/></arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>check-dependencies</id>
-            <configuration>
-              <!-- Used by the javac process that BuildChecksTest starts. -->
-              <ignoredUnusedDeclaredDependencies combine.children="append">
-                <dependency>com.google.errorprone:error_prone_core</dependency>
-                <dependency>com.uber.nullaway:nullaway</dependency>
-              </ignoredUnusedDeclaredDependencies>
             </configuration>
           </execution>
         </executions>

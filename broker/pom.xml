@@ -122,7 +122,7 @@
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <dependency>org.bitbucket.b_c:jose4j</dependency>
                 <dependency>org.apache.logging.log4j:log4j-core</dependency>
-                <!-- Only ArchitectureTest reads their classes. -->
+                <!-- Only SettingReadersTest reads their classes. -->
                 <dependency>dev.odradek:odradek-broker-s3</dependency>
                 <dependency>dev.odradek:odradek-broker-schema</dependency>
               </ignoredUnusedDeclaredDependencies>

@@ -1,4 +1,4 @@
-package dev.odradek;
+package dev.odradek.repository;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -243,8 +243,7 @@ record ArchitectureRules(String root) {
                             .should()
                             .dependOnClassesThat(ours().and(not(resideIn(module.visible()))))
                             .because(
-                                    "broker/"
-                                            + module.folder()
+                                    module.folder()
                                             + " may use only the modules below it (BrokerModule): move the"
                                             + " shared class down, or pass it in through an interface"));
         }

@@ -1,4 +1,4 @@
-package dev.odradek;
+package dev.odradek.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.linesOf;
@@ -34,13 +34,13 @@ class LoggerNamesTest {
     private static Set<String> loggers() throws IOException {
         var modules =
                 new ArrayList<>(
-                        List.of("../base", "../wire", "../log", "../raft", "../testing", "."));
+                        List.of("base", "wire", "log", "raft", "broker", "commands", "testing"));
         for (BrokerModule module : BrokerModule.values()) {
             modules.add(module.folder());
         }
         var loggers = new TreeSet<String>();
         for (String module : modules) {
-            try (Stream<Path> files = Files.walk(Path.of(module, "src/main/java"))) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     loggers.addAll(loggersIn(Files.readString(file)));
                 }

@@ -1,4 +1,4 @@
-package dev.odradek.base;
+package dev.odradek.repository;
 
 import java.util.List;
 

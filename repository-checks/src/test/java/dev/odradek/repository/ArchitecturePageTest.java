@@ -1,4 +1,4 @@
-package dev.odradek;
+package dev.odradek.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +24,8 @@ class ArchitecturePageTest {
         var expected = new ArrayList<String>();
         for (Path folder : modulesMatching("(?!compat-tests|benchmarks).*")) {
             for (String artifact : new SourceModule(folder).dependencies()) {
-                expected.add(pair(folder, artifact.replaceFirst("odradek-(broker-)?", "")));
+                expected.add(
+                        pair(folder, artifact.replaceFirst("odradek-(broker-|commands-)?", "")));
             }
         }
 
@@ -35,7 +36,7 @@ class ArchitecturePageTest {
     @Test
     void tableListsThePackagesOfEveryBrokerModule() throws Exception {
         var expected = new ArrayList<String>();
-        for (Path folder : modulesMatching("broker(?!/parent).*")) {
+        for (Path folder : modulesMatching("broker(?!/parent).*|commands.*")) {
             for (String name : new SourceModule(folder).packages()) {
                 String fullName = "dev.odradek." + name;
                 expected.add(pair(folder, fullName.replace("dev.odradek.broker.", "")));

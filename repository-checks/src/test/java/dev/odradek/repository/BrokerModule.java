@@ -1,4 +1,4 @@
-package dev.odradek;
+package dev.odradek.repository;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The Maven modules under `broker/`, from the bottom up. A module may use the modules that it
-/// lists and their dependencies. The module `broker` itself may use all of them.
+/// The Maven modules under `broker/` and `commands/`, from the bottom up. A module may use the
+/// modules that it lists and their dependencies.
 enum BrokerModule {
     CONFIG(List.of("broker.config")),
     RPC(List.of("broker.dispatch", "broker.pipeline", "broker.peer")),
@@ -57,8 +57,9 @@ enum BrokerModule {
         this.uses = List.of(uses);
     }
 
+    /// Returns the module's directory, relative to the root of the repository.
     String folder() {
-        return name().toLowerCase(Locale.ROOT);
+        return (this == MIRROR ? "commands/" : "broker/") + name().toLowerCase(Locale.ROOT);
     }
 
     /// Returns the packages of this module, relative to `dev.odradek`.

@@ -1,10 +1,10 @@
-package dev.odradek.base;
+package dev.odradek.repository;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.base.KnownFaults.Fault;
-import dev.odradek.base.KnownFaults.Section;
+import dev.odradek.repository.KnownFaults.Fault;
+import dev.odradek.repository.KnownFaults.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

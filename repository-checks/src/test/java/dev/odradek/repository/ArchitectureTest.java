@@ -1,10 +1,11 @@
-package dev.odradek;
+package dev.odradek.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.odradek.ProductClasses;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -46,13 +47,13 @@ class ArchitectureTest {
     @ParameterizedTest
     @EnumSource
     void brokerModuleMatchesItsPackagesAndMavenDependencies(BrokerModule module) throws Exception {
-        var source = new SourceModule(Path.of(module.folder()));
+        var source = new SourceModule(Path.of("..", module.folder()));
         assertThat(source.packages()).containsExactlyInAnyOrderElementsOf(module.packages());
         assertThat(source.dependencies())
                 .filteredOn(name -> name.startsWith("odradek-broker-"))
                 .containsExactlyInAnyOrderElementsOf(
                         module.uses().stream()
-                                .map(used -> "odradek-broker-" + used.folder())
+                                .map(used -> "odradek-" + used.folder().replace('/', '-'))
                                 .toList());
     }
 

@@ -1,4 +1,4 @@
-package dev.odradek;
+package dev.odradek.repository;
 
 import java.io.IOException;
 import java.nio.file.Files;
