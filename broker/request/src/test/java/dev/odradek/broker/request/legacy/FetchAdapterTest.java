@@ -36,6 +36,8 @@ import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.broker.request.log.FetchHandler;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.sim.DiskCall;
+import dev.odradek.sim.DiskError;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimDisk;
@@ -92,6 +94,7 @@ class FetchAdapterTest {
     void releasesEverything() throws IOException {
         assertThat(conversions.heldBytes()).isZero();
         assertThat(remoteLoans).isZero();
+        assertThat(adapter.scarceLoans().availablePermits()).isOne();
         FileLease lease = logs.handles.lease(segment());
         logs.close();
         lease.release();
@@ -186,13 +189,7 @@ class FetchAdapterTest {
 
     @Test
     void onlyOneQueuedFetchKeepsScarceLoan() {
-        ByteBuf batch = zeros(Compression.NONE, 1_000);
-        partitions.set(
-                1,
-                logs.tiered(
-                        3,
-                        10,
-                        (_, _, _, _, _) -> new RemoteRead.Found(new Pages(batch), List.of())));
+        tierPartition1(zeros(Compression.NONE, 1_000));
         conversions.hold(MIB);
         Call abandoned = fetch(3, request(MIB, 0, 0));
         connection.closed();
@@ -444,13 +441,7 @@ class FetchAdapterTest {
     @ParameterizedTest
     @CsvSource({"NONE", "GZIP", "SNAPPY", "LZ4"})
     void convertsTieredRecords(Compression compression) {
-        ByteBuf batch = zeros(compression, 1_000);
-        partitions.set(
-                1,
-                logs.tiered(
-                        3,
-                        10,
-                        (_, _, _, _, _) -> new RemoteRead.Found(new Pages(batch), List.of())));
+        tierPartition1(zeros(compression, 1_000));
 
         assertThat(fetch(2, request(MIB, 0, 0)).results().get(1).offsets()).containsExactly(0L);
     }
@@ -482,6 +473,113 @@ class FetchAdapterTest {
         tasks.runDue();
 
         assertThat(call.results().get(1).offsets()).containsExactly(1L);
+    }
+
+    @Test
+    void failedLoadFailsOnlyItsPartition() throws IOException {
+        Call call = fetchThatWaitsForDisk();
+        disk.fail(DiskCall.READ, segment()::equals, 1, DiskError.INPUT_OUTPUT);
+        diskTasks.runDue();
+        tasks.runDue();
+
+        List<Result> results = call.results();
+        assertThat(results.get(0).error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(results.get(1).offsets()).containsExactly(0L);
+    }
+
+    @Test
+    void closedConnectionKeepsTheBatchesUntilTheLoadEnds() throws IOException {
+        Call call = fetchThatWaitsForDisk();
+        connection.closed();
+        tasks.runDue();
+        assertThat(call.response).isNull();
+
+        diskTasks.runDue();
+        tasks.runDue();
+
+        assertThat(call.results()).isEmpty();
+    }
+
+    @Test
+    void completesWhenTheConnectionClosesDuringTheWaitAfterMarker() {
+        appendMarkers(0, 1);
+        Call call = fetch(3, request(MIB, 0));
+        assertThat(call.response).isNull();
+
+        connection.closed();
+        tasks.runForMs(WAIT_MS);
+
+        assertThat(call.results()).isEmpty();
+    }
+
+    @Test
+    void releasesConvertedRecordsIfTheConnectionClosesBeforeTheResponse() {
+        append(0, batch("a"));
+        Call call = start(3, request(MIB, 0));
+        assertThat(tasks.runUntil(() -> conversions.heldBytes() > 0, 0)).isTrue();
+
+        connection.closed();
+        tasks.runDue();
+
+        assertThat(call.results()).isEmpty();
+        assertThat(conversions.heldBytes()).isZero();
+    }
+
+    @Test
+    void closesTheConnectionAndReturnsTheLoanIfTheWorkersHaveStopped() {
+        tierPartition1(zeros(Compression.NONE, 1_000));
+        conversions.close();
+
+        Call call = fetch(3, request(MIB, 0, 0));
+
+        assertThat(call.closeReason).isEqualTo("the node is shutting down");
+        assertThat(call.response).isNull();
+    }
+
+    @Test
+    void bugInTheConversionClosesTheConnectionAndReleasesEarlierPartitions() {
+        append(0, batch("a"));
+        // Pages fails to split a batch that is this short.
+        tierPartition1(Unpooled.buffer().writeZero(10));
+
+        try (var log = new CapturedLog(LegacyFetch.class.getName(), Level.SEVERE)) {
+            Call call = fetch(3, request(MIB, 0, 0));
+
+            assertThat(call.closeReason).isEqualTo("a Fetch request failed");
+            assertThat(call.response).isNull();
+            assertThat(log.lines()).singleElement().asString().contains("converting records");
+        }
+    }
+
+    @Test
+    void respondsWithoutConversionIfNothingWasRead() {
+        conversions.hold(MIB);
+
+        Call call = fetch(3, request(MIB, 0).maxWaitMs(0));
+
+        assertThat(call.first().error()).isEqualTo(ErrorCode.NONE);
+        conversions.release(MIB);
+    }
+
+    /// Fetches partitions 0 and 1, of which the first is not in the page cache.
+    private Call fetchThatWaitsForDisk() throws IOException {
+        append(0, batch("a"));
+        append(1, batch("b"));
+        Call call = start(3, request(MIB, 0, 0));
+        tasks.runUntil(() -> quota.chargedBytes > 0, 0);
+        disk.evict(segment());
+        tasks.runDue();
+        assertThat(call.response).isNull();
+        return call;
+    }
+
+    private void tierPartition1(ByteBuf batch) {
+        partitions.set(
+                1,
+                logs.tiered(
+                        3,
+                        10,
+                        (_, _, _, _, _) -> new RemoteRead.Found(new Pages(batch), List.of())));
     }
 
     private Call fetchThatWaitsForMemory() {
@@ -612,6 +710,7 @@ class FetchAdapterTest {
 
     private static final class Call implements Responder<FetchResponse>, FrameProgress {
         private @Nullable FetchResponse response;
+        private @Nullable String closeReason;
         private long workNanos;
         private long conversionNanos;
 
@@ -628,7 +727,7 @@ class FetchAdapterTest {
 
         @Override
         public void send(FetchResponse sent) {
-            assertThat(response).isNull();
+            assertIncomplete();
             response = sent;
         }
 
@@ -639,7 +738,13 @@ class FetchAdapterTest {
 
         @Override
         public void closeConnection(String reason) {
-            throw new AssertionError(reason);
+            assertIncomplete();
+            closeReason = reason;
+        }
+
+        private void assertIncomplete() {
+            assertThat(response).isNull();
+            assertThat(closeReason).isNull();
         }
 
         @Override
