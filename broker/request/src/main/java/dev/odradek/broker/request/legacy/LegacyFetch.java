@@ -1,5 +1,6 @@
 package dev.odradek.broker.request.legacy;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.FetchKey;
@@ -8,6 +9,14 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.Traffic;
+import dev.odradek.broker.request.legacy.LegacyFetchState.Completed;
+import dev.odradek.broker.request.legacy.LegacyFetchState.CompletedRead;
+import dev.odradek.broker.request.legacy.LegacyFetchState.Converting;
+import dev.odradek.broker.request.legacy.LegacyFetchState.Loading;
+import dev.odradek.broker.request.legacy.LegacyFetchState.Queued;
+import dev.odradek.broker.request.legacy.LegacyFetchState.Reading;
+import dev.odradek.broker.request.legacy.LegacyFetchState.ScarceLoans;
+import dev.odradek.broker.request.legacy.LegacyFetchState.Starting;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.ReleasableRecords;
 import dev.odradek.wire.ErrorCode;
@@ -30,16 +39,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// One fetch of an old client.
+/// Serves one Fetch request of an old client: reads batches with the handler of the current
+/// versions, loads them into the page cache, converts them to messages, and responds.
+/// [LegacyFetchState] draws these steps.
 ///
-/// ```
-///   read with the current handler -> load what is not in the page cache -> convert -> respond
-///     ^                                                                      |
-///     +------------------ only markers or emptied batches -------------------+
-/// ```
-///
-/// An old client advances only past messages, so the fetch itself must read on after batches that
-/// have none, and wait at the end of the log.
+/// An old client advances its offset only past messages. So if a read returns only transaction
+/// markers or batches that compaction has emptied, the fetch itself must read on after them, and
+/// wait at the end of the log.
 @OwnedBy("the connection's event loop; a worker during the conversion")
 final class LegacyFetch implements Responder<FetchResponse> {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(LegacyFetch.class));
@@ -48,7 +54,8 @@ final class LegacyFetch implements Responder<FetchResponse> {
     private static final int FIRST_VERSION_WITH_MAGIC_1 = 2;
     private static final int FIRST_VERSION_WITH_SOFT_LIMITS = 3;
 
-    /// Spreads the times of a coarse clock over all partitions.
+    /// The modulus that turns a request's arrival time into an arbitrary first partition. It is
+    /// prime so that even the round values of a coarse clock select all partitions.
     private static final int LARGE_PRIME = 999_983;
 
     private final FetchAdapter adapter;
@@ -61,15 +68,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
     private SkippedOffsets skipped = new SkippedOffsets();
     private List<FetchedPartition> order = List.of();
     private long deadlineMs;
-    private int readBytes;
-    private int sizeBytes;
-    // Set at the deadline, so that a steady flow of markers cannot delay the response.
-    private boolean isLastRead;
-    // False if nothing was read, as when a quota denies the fetch.
-    private boolean hasHadTurn;
-    private boolean hasLoanPermit;
-    private boolean hasReturnedLoans;
-    private boolean completed;
+    private LegacyFetchState state = new Starting();
 
     LegacyFetch(
             FetchAdapter adapter,
@@ -84,6 +83,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
 
     void start() {
         onLoop(() -> {
+            expect(Starting.class);
             boolean hasHardLimit = context.apiVersion() < FIRST_VERSION_WITH_SOFT_LIMITS;
             for (FetchTopic topic : request.topics()) {
                 for (var partition : topic.partitions()) {
@@ -94,8 +94,9 @@ final class LegacyFetch implements Responder<FetchResponse> {
                                     key, partition, hasHardLimit, adapter.conversions(), context));
                 }
             }
-            // Before version 3, the order has no meaning. An arbitrary start is fair even to a
-            // client that reconnects for each fetch.
+            // Before version 3, the order of the partitions in a request has no meaning, so start
+            // at an arbitrary one. That serves all of them even if the client reconnects for each
+            // fetch.
             int fallback = hasHardLimit ? (int) (context.receivedNanos() % LARGE_PRIME) : 0;
             order = FetchRotation.of(context.connection()).order(partitions, fallback);
             skipped = SkippedOffsets.onFetch(context.connection());
@@ -106,15 +107,16 @@ final class LegacyFetch implements Responder<FetchResponse> {
             }
             deadlineMs = adapter.clock().monotonicMs() + request.maxWaitMs();
             context.connection().whenClosed(onClosed);
-            read(order);
+            read(order, new Reading(false, false));
         });
     }
 
-    private void read(List<FetchedPartition> wanted) {
+    private void read(List<FetchedPartition> wanted, Reading reading) {
+        state = reading;
         long startNanos = adapter.clock().nanoTime();
         var current =
                 new FetchRequest()
-                        // Kafka 3.9 treats the debugging ID like any consumer.
+                        // As in Kafka 3.9, the debugging replica ID (-2) counts as a consumer.
                         .replicaId(Math.max(ReplicaIds.CONSUMER, request.replicaId()))
                         .maxWaitMs(remainingMs())
                         .minBytes(request.minBytes())
@@ -141,10 +143,16 @@ final class LegacyFetch implements Responder<FetchResponse> {
         return (int) Math.max(0, deadlineMs - adapter.clock().monotonicMs());
     }
 
-    /// Receives the result of a read.
+    /// Receives the result of a read from the handler of the current versions, on any thread.
     @Override
     public void send(FetchResponse read) {
-        readBytes = 0;
+        int readBytes = takeBatches(read);
+        onLoop(() -> onRead(read, readBytes));
+    }
+
+    /// Hands the batches of a read over to their partitions, and returns their total size.
+    private int takeBatches(FetchResponse read) {
+        int readBytes = 0;
         for (FetchableTopicResponse topic : read.responses()) {
             for (var data : topic.partitions()) {
                 var key = new FetchKey(Uuid.ZERO, topic.topic(), data.partitionIndex());
@@ -155,15 +163,18 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 Objects.requireNonNull(partitions.get(key)).onRead(data);
             }
         }
-        hasHadTurn |= readBytes > 0;
-        onLoop(() -> {
-            if (read.responses().isEmpty()) {
-                complete(() -> responder.send(read));
-            } else {
-                order.forEach(this::applyLegacyErrors);
-                load(0);
-            }
-        });
+        return readBytes;
+    }
+
+    private void onRead(FetchResponse read, int readBytes) {
+        Reading reading = expect(Reading.class);
+        if (read.responses().isEmpty()) {
+            complete(() -> responder.send(read));
+        } else {
+            order.forEach(this::applyLegacyErrors);
+            state = reading.loading(readBytes);
+            load(0);
+        }
     }
 
     @Override
@@ -192,9 +203,11 @@ final class LegacyFetch implements Responder<FetchResponse> {
         }
     }
 
-    /// Leaves the wait for a disk to the threads of its directory, so it delays no other
-    /// conversion.
+    /// Loads the batches of the partitions from index `from` of [#order] into the page cache, and
+    /// then starts the next step. The threads of the log directory wait for the disk instead of a
+    /// conversion worker, so a slow disk delays no other conversion.
     private void load(int from) {
+        Loading loading = expect(Loading.class);
         for (int i = from; i < order.size(); i++) {
             if (order.get(i).stored() instanceof LogSlice slice
                     && !slice.lease().file().isResident(slice.position(), slice.sizeBytes())) {
@@ -209,31 +222,28 @@ final class LegacyFetch implements Responder<FetchResponse> {
             }
         }
         if (order.stream().allMatch(partition -> partition.stored() == null)) {
-            respond();
+            respond(loading.read());
         } else {
-            submit();
+            submit(loading);
         }
     }
 
-    /// Only one queued fetch keeps scarce loans, so that both old and current consumers of tiered
-    /// records make progress. The others read again at their turn.
-    private void submit() {
+    /// Queues the fetch for a worker. Only one queued fetch may keep tiered batches whose memory
+    /// other readers need, so that both old and current consumers of tiered records make progress.
+    /// Other fetches release such batches, and read them again after their turn on a worker.
+    private void submit(Loading loading) {
         List<FetchedPartition> borrowers =
                 order.stream().filter(FetchedPartition::hasScarceLoan).toList();
-        hasLoanPermit = !borrowers.isEmpty() && adapter.scarceLoans().tryAcquire();
-        hasReturnedLoans = !borrowers.isEmpty() && !hasLoanPermit;
-        if (hasReturnedLoans) {
+        if (borrowers.isEmpty()) {
+            state = loading.queued(ScarceLoans.NONE);
+        } else if (adapter.scarceLoans().tryAcquire()) {
+            state = loading.queued(ScarceLoans.KEPT);
+        } else {
+            state = loading.queued(ScarceLoans.RETURNED);
             borrowers.forEach(FetchedPartition::releaseStored);
         }
         if (!adapter.conversions().submit(conversion)) {
             closeConnection("the node is shutting down");
-        }
-    }
-
-    private void releaseLoanPermit() {
-        if (hasLoanPermit) {
-            hasLoanPermit = false;
-            adapter.scarceLoans().release();
         }
     }
 
@@ -247,15 +257,17 @@ final class LegacyFetch implements Responder<FetchResponse> {
         load(index + 1);
     }
 
-    /// Called on a worker.
+    /// Converts the batches that were read. Called on a worker.
     private void convert() {
-        releaseLoanPermit();
         if (!bugs.run(ACTIVITY, this::convertPartitions)) {
             onLoop(this::onBug);
         }
     }
 
     private void convertPartitions() {
+        Queued queued = expect(Queued.class);
+        releaseLoanPermit();
+        state = queued.converting();
         long startNanos = adapter.clock().nanoTime();
         var converter =
                 new DownConverter(
@@ -263,6 +275,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
                         adapter.conversions().shareBytes(),
                         adapter.conversions().batchBytesMax());
 
+        int sizeBytes = 0;
         for (FetchedPartition partition : order) {
             if (partition.stored() != null
                     && !converter.isFull()
@@ -270,17 +283,21 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 partition.convert(converter, Math.max(0, request.maxBytes()) - sizeBytes);
                 sizeBytes += partition.sizeBytes();
                 if (partition.isSkipping() && sizeBytes == 0) {
-                    // It keeps its turn: the next fetch may start at the same offset again.
+                    // Keep the response empty, so that this partition can read on. If a later one
+                    // added messages, the next fetch might skip the same batches again.
                     break;
                 }
             }
         }
         long nanos = adapter.clock().nanoTime() - startNanos;
         responder.frameProgress().recordConversion(nanos, converter.workBytes());
-        onLoop(() -> onConverted(nanos));
+        boolean hasMessages = sizeBytes > 0;
+        onLoop(() -> onConverted(nanos, hasMessages));
     }
 
-    private void onConverted(long nanos) {
+    private void onConverted(long nanos, boolean hasMessages) {
+        Converting converting = expect(Converting.class);
+        CompletedRead latest = converting.read();
         responder.frameProgress().recordWork(nanos);
         order.forEach(FetchedPartition::releaseStored);
         order.forEach(skipped::remember);
@@ -288,21 +305,22 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 order.stream().filter(FetchedPartition::isSkipping).toList();
         boolean readsOn =
                 !skipping.stream().allMatch(skipped::willResume)
-                        || (!isLastRead
-                                && (hasReturnedLoans
+                        || (!latest.isLast()
+                                && (converting.hasReturnedLoans()
                                         || order.stream().anyMatch(FetchedPartition::hasSkipped)));
-        // A follower's offset acknowledges records, so only the follower may advance it.
-        if (readsOn && sizeBytes == 0 && !isFollower()) {
-            isLastRead = remainingMs() == 0;
-            context.fetchAdmission().refund(readBytes);
-            read(skipping.isEmpty() ? order : skipping);
+        // Never read on for a follower: its fetch offset acknowledges records, so only the follower
+        // may advance it.
+        if (readsOn && !hasMessages && !isFollower()) {
+            var next = new Reading(remainingMs() == 0, latest.hasHadBatches());
+            context.fetchAdmission().refund(latest.sizeBytes());
+            read(skipping.isEmpty() ? order : skipping, next);
         } else {
-            respond();
+            respond(latest);
         }
     }
 
-    private void respond() {
-        if (hasHadTurn) {
+    private void respond(CompletedRead latest) {
+        if (latest.hasHadBatches()) {
             FetchRotation.of(context.connection()).onResponse(order);
         }
         var topics = new ArrayList<FetchableTopicResponse>();
@@ -344,7 +362,8 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 : null;
     }
 
-    /// Runs the next step, unless the connection or its event loop is closed.
+    /// Runs the next step on the event loop, or abandons the fetch if the connection or the loop is
+    /// closed.
     private void onLoop(Runnable step) {
         boolean isAccepted =
                 context.loop()
@@ -360,6 +379,9 @@ final class LegacyFetch implements Responder<FetchResponse> {
         }
     }
 
+    /// Abandons a queued fetch when its connection closes. In any other state, a read, a load or a
+    /// worker may be using the batches, so the next step abandons the fetch. A worker may be
+    /// changing [#state] right now, so only the queue can tell whether the fetch is still queued.
     private void onClosed() {
         if (adapter.conversions().cancel(conversion)) {
             abandon();
@@ -378,11 +400,25 @@ final class LegacyFetch implements Responder<FetchResponse> {
     }
 
     private void complete(Runnable outcome) {
-        if (!completed) {
-            completed = true;
+        if (!(state instanceof Completed)) {
             releaseLoanPermit();
+            state = new Completed();
             context.connection().removeCloseListener(onClosed);
             outcome.run();
         }
+    }
+
+    /// Releases the permit to keep scarce tiered batches, if this fetch holds it. The caller must
+    /// then leave the state [Queued].
+    private void releaseLoanPermit() {
+        if (state instanceof Queued queued && queued.loans() == ScarceLoans.KEPT) {
+            adapter.scarceLoans().release();
+        }
+    }
+
+    private <S extends LegacyFetchState> S expect(Class<S> expected) {
+        Invariant.check(
+                expected.isInstance(state), "an old client's fetch is %s, not %s", state, expected);
+        return expected.cast(state);
     }
 }
