@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
 public final class DownConverter {
     private static final int WRAPPED_BYTES_MAX = 1024 * 1024;
 
-    /// The uncompressed bytes that may be processed for each byte that a response may have.
+    /// Limits the work for a response: the number of uncompressed bytes that may be processed for
+    /// each byte of its size limit.
     private static final int WORK_PER_BYTE = 4;
 
-    /// Skipping this many bytes costs about as much as converting one.
+    /// Weights the work for records before the fetch offset: skipping this many bytes costs about
+    /// as much as converting one.
     private static final int SKIPPED_PER_WORK = 4;
 
-    /// The header checksum of our lz4 frames if it covers the magic number too, as clients of magic
-    /// 0 expect (KIP-57).
+    /// The header checksum byte for the lz4 frames that we write in magic 0. Clients of magic 0
+    /// expect a checksum that wrongly covers the frame's magic number too (KIP-57).
     private static final int MAGIC_0_LZ4_CHECKSUM = 0x1A;
 
     private static final int LZ4_CHECKSUM_AT = 6;
@@ -47,8 +49,9 @@ public final class DownConverter {
     private long fetchOffset;
     private int bytesMax;
     private int records;
-    // A consumer that resumes deep within a batch gets more of it, or the total cost of skipping
-    // would be quadratic.
+    // The work spent on skipping records before the fetch offset, less that spent on converting.
+    // While it is positive, the work limit does not end the message set. Otherwise a consumer would
+    // get few records from deep within a batch, and the total cost of skipping would be quadratic.
     private long owedWorkBytes;
 
     // The current batch.
@@ -63,9 +66,10 @@ public final class DownConverter {
     private long lastOffset;
     private long maxTimestamp;
 
-    /// @param responseBytesMax exceeded by at most one message
-    /// @param recordBytesMax the limit of a decompressed record, and four times that of a
-    ///   decompressed wrapper of magic 1
+    /// @param responseBytesMax the size limit of all message sets together, which is exceeded by at
+    ///   most one message
+    /// @param recordBytesMax the size limit of a decompressed record. A stored wrapper message of
+    ///   magic 1 may decompress to a quarter of this size
     public DownConverter(byte magic, int responseBytesMax, int recordBytesMax) {
         this.magic = magic;
         this.responseBytesMax = responseBytesMax;
@@ -80,7 +84,8 @@ public final class DownConverter {
 
     /// Starts the message set of a partition.
     ///
-    /// @param bytesMax as in Kafka, does not apply to the first batch, which may have grown past it
+    /// @param bytesMax the size limit of the message set. As in Kafka, it does not apply to the
+    ///   first batch, which the conversion may have made larger than the limit
     public void begin(long fetchOffset, int bytesMax) {
         this.fetchOffset = fetchOffset;
         this.bytesMax = bytesMax;
@@ -134,7 +139,8 @@ public final class DownConverter {
         return records;
     }
 
-    /// Whether the response has used up its size or its work.
+    /// Whether the response has reached its size limit, or the limit on the uncompressed bytes that
+    /// may be processed for it.
     public boolean isFull() {
         return responseBytes >= responseBytesMax
                 || workBytes >= (long) WORK_PER_BYTE * responseBytesMax;
@@ -162,7 +168,8 @@ public final class DownConverter {
     }
 
     private boolean addMessages(RecordBatchView batch) {
-        // The objects of small records take several times their size.
+        // Allow only a quarter of the size limit, because all records of the batch are decoded at
+        // once, and the objects of small records take several times their size.
         for (LegacyRecord record : LegacyBatches.records(batch, recordBytesMax / 4)) {
             if (isWanted(record.offset(), sizeOf(record.key()) + sizeOf(record.value()))
                     && !append(
@@ -173,7 +180,8 @@ public final class DownConverter {
         return true;
     }
 
-    /// Also counts the work for the record.
+    /// Returns whether a record is at or after the fetch offset, and counts the work of converting
+    /// or skipping it.
     private boolean isWanted(long offset, int sizeBytes) {
         boolean isWanted = offset >= fetchOffset;
         int work =
@@ -217,7 +225,8 @@ public final class DownConverter {
         return keep(at, count);
     }
 
-    /// Keeps the last message, which starts at `at`, if it fits.
+    /// Keeps the message that was just written at index `at` if it fits the message set, and
+    /// otherwise removes it.
     ///
     /// @return whether another one may follow
     private boolean keep(int at, int convertedRecords) {

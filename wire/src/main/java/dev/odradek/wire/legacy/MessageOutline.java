@@ -25,7 +25,8 @@ record MessageOutline(
 
     /// Consumes the next message.
     ///
-    /// @return null at the end, which includes a partial message, as in Kafka
+    /// @return null at the end of the stream. As in Kafka, a partial last message also counts as
+    ///   the end
     /// @throws RejectedMessagesException if the message is malformed or has another magic
     static @Nullable MessageOutline read(MessageStream in, byte magic) throws IOException {
         try {

@@ -50,7 +50,8 @@ final class MessageStream implements AutoCloseable {
         copy(position - position(), DISCARD);
     }
 
-    /// @param sizeBytes nothing is copied if negative, which is the size of a null
+    /// Copies the next bytes to `target`. Copies nothing if `sizeBytes` is negative, as it is for a
+    /// null key or value.
     void copy(long sizeBytes, OutputStream target) throws IOException {
         long remaining = sizeBytes;
         while (remaining > 0) {

@@ -15,7 +15,8 @@ import java.io.OutputStream;
 /// Writes a record batch from streamed keys and values. Unlike [RecordBatchBuilder], it compresses
 /// them as they arrive.
 final class StreamedBatch implements AutoCloseable {
-    /// The attributes and the header count of a record, which are both 0.
+    /// The size of a record's attributes and header count. Both are always 0, and take one byte
+    /// each.
     private static final int FIXED_BYTES = 2;
 
     private final ByteBuf target;

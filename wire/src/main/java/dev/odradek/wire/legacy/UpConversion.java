@@ -42,6 +42,8 @@ public final class UpConversion {
         this.first = new RecordBatchView().wrap(messages, 0);
     }
 
+    /// Converts a message set to one record batch.
+    ///
     /// @param set its readable bytes are read, and its indexes are not moved
     /// @param target an empty buffer for the batch. It stays empty if the set has no complete
     ///   message. A batch of magic 2, which Kafka accepts in any request version, is copied to it
@@ -95,8 +97,8 @@ public final class UpConversion {
         }
         Span content = content();
         long lastOffset = 0;
-        // A record begins with its size, so one stream verifies and measures each message before
-        // the other copies it.
+        // Read the messages twice, because a record begins with its size: `ahead` verifies and
+        // measures each message before its key and value are copied from `bodies`.
         try (MessageStream ahead = open(first.compression(), content);
                 MessageStream bodies = open(first.compression(), content);
                 var batch = new StreamedBatch(target, codec())) {
@@ -112,7 +114,9 @@ public final class UpConversion {
                 lastOffset = message.offset();
             }
             require(batch.recordCount() > 0, "the compressed message has no inner messages");
-            // Offsets are otherwise ignored. Old versions of librdkafka leave the wrapper's at 0.
+            // As in Kafka, a wrapper of magic 1 must not have a lower offset than its last inner
+            // message, unless it is 0, as old versions of librdkafka leave it. Apart from this
+            // check, the producer's offsets are ignored.
             if (first.isCompressed() && first.magic() == 1 && first.lastOffset() != 0) {
                 require(first.lastOffset() >= lastOffset, "the wrapper's offset is too low");
             }
@@ -150,9 +154,9 @@ public final class UpConversion {
                         : BoundedDecompressor.open(type, messages, at, span.sizeBytes(), limit));
     }
 
-    /// A compressed set keeps its codec until the append, even if the topic has another one.
-    /// Otherwise a small request could expand to `max.message.bytes` for all its partitions at
-    /// once.
+    /// Chooses the codec of the converted batch: the topic's if it has one, except that a
+    /// compressed set keeps its own codec until the append. Otherwise a small request could expand
+    /// to `max.message.bytes` for all its partitions at once.
     private Codec codec() {
         Codec topic = rules.targetCodec();
         return topic != null
@@ -161,7 +165,9 @@ public final class UpConversion {
                 : Codec.of(first.compression());
     }
 
-    /// A producer should not claim log append time, but Kafka takes it as a create time if it can.
+    /// Returns the timestamp for the record of a message, or rejects the message. A producer should
+    /// not set the type LogAppendTime. Like Kafka, this method accepts that only if the message has
+    /// a timestamp and the topic uses CreateTime.
     private long timestampMs(MessageOutline message) {
         int attributes = first.isCompressed() ? first.attributes() : message.attributes();
         boolean claimed = first.magic() == 1 && (attributes & BatchLayout.LOG_APPEND_TIME_BIT) != 0;

@@ -10,21 +10,23 @@ import org.jspecify.annotations.Nullable;
 /// The workers and the heap for converting records in one direction. Produce and Fetch have an
 /// instance each, so consumers cannot block producers.
 ///
-/// The number of workers and [#batchBytesMax] bound the temporary memory. A result that outlives
-/// its task counts from [#hold] to [#release], and no task starts while the results exceed their
-/// limit. Tasks start in order, and must not wait for a disk.
+/// The number of workers and [#batchBytesMax] bound the temporary memory. A result, meaning
+/// converted records that outlive their task, counts toward a memory limit from [#hold] to
+/// [#release]. No task starts while the results exceed that limit. Tasks start in order, and must
+/// not wait for a disk.
 ///
 /// Thread-safe.
 final class Conversions implements AutoCloseable {
     private static final int PROCESSORS_PER_WORKER = 2;
 
-    /// In the worst case, a worker needs an eighth of the heap.
+    /// The maximum number of conversion threads. In the worst case, one of them needs an eighth of
+    /// the heap.
     private static final int WORKERS_MAX = 4;
 
     private static final long HEAP_BYTES_PER_WORKER = 512L << 20;
 
-    /// A result may take this fraction of the free memory, so that hundreds of unread results do
-    /// not exhaust it.
+    /// The number of shares into which the free memory for converted records is divided. One
+    /// response gets one share, so that hundreds of unread responses do not exhaust the memory.
     private static final int SHARES = 32;
 
     private static final int SHARE_BYTES_MIN = 64 << 10;
@@ -57,12 +59,14 @@ final class Conversions implements AutoCloseable {
         this.limitBytes = heapBytes / 8;
     }
 
-    /// Returns the size of the largest batch or record of which a task may keep a few copies.
+    /// Returns the size limit of a batch or record to convert. A task may keep a few copies of that
+    /// size in memory.
     int batchBytesMax() {
         return Math.clamp(limitBytes / 4, 1, 1 << 30);
     }
 
-    /// Returns the size at which a task should end its result, if it has the choice.
+    /// Returns the soft size limit for the output of one conversion: a share of the memory that is
+    /// still free for converted records.
     synchronized int shareBytes() {
         return Math.clamp(
                 (limitBytes - heldBytes) / (SHARES + waiting.size()),
@@ -70,7 +74,8 @@ final class Conversions implements AutoCloseable {
                 SHARE_BYTES_MAX);
     }
 
-    /// Returns the size at which a task must end its result, even if the client then has to retry.
+    /// Returns the hard size limit for the output of one request's conversion. The task stops
+    /// there, even if the client then has to retry the rest.
     long resultBytesMax() {
         return limitBytes / workers;
     }
@@ -94,7 +99,8 @@ final class Conversions implements AutoCloseable {
         return waiting.remove(task);
     }
 
-    /// Counts a result. Called by its task.
+    /// Counts converted records toward the memory limit until [#release]. Called by the task that
+    /// converted them.
     synchronized void hold(long bytes) {
         heldBytes += bytes;
     }
@@ -108,12 +114,14 @@ final class Conversions implements AutoCloseable {
         return heldBytes;
     }
 
-    /// Whether clients that do not read their results should be disconnected.
+    /// Whether converted records hold more than half of their memory limit. Clients that do not
+    /// read their responses should then be disconnected.
     boolean isScarce() {
         return heldBytes() > limitBytes / 2;
     }
 
-    /// Runs the queued tasks regardless of memory, so that they release what they hold.
+    /// Stops the workers. First starts the queued tasks regardless of the memory limit, so that
+    /// they release their buffers.
     @Override
     public void close() {
         synchronized (this) {

@@ -31,13 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One Produce request of an old client, from its conversion to its response. The converted batches
-/// live as long as the frame, and the connection's next request waits until both are released.
+/// are kept as long as the buffer of the request (its frame), and the connection's next request
+/// waits until both are released.
 @OwnedBy("the connection's event loop, or the worker while it converts")
 final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgress {
     private static final Logger log = LoggerFactory.getLogger(ConvertedProduce.class);
     private static final BugLog bugs = new BugLog(log);
 
-    /// After this time, the remaining partitions wait behind the requests of other producers.
+    /// The time slice of one request on a conversion worker. After it, the request queues again
+    /// behind those of other producers to convert its remaining partitions.
     private static final long TURN_NANOS = 20_000_000;
 
     private final ProduceAdapter adapter;
@@ -62,7 +64,9 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
         this.responder = responder;
     }
 
-    /// Null records and a repeated partition are left for the handler to reject.
+    /// Adds a partition's message set to those to convert, or marks it as rejected if this broker
+    /// is not the leader. Null records and a repeated partition are left for the Produce handler to
+    /// reject.
     void add(Partition partition, PartitionProduceData data) {
         if (!partition.isLeader()) {
             data.records(skip(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER, 0));
@@ -76,7 +80,8 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
             append();
             return;
         }
-        // The connection may close, and release its frame, before the worker has finished.
+        // Retain the message sets, because the connection may close and release the request's
+        // buffer before the worker has finished.
         sets.values().forEach(set -> set.bytes().retain());
         delayed();
         awaitTurn();
@@ -89,8 +94,9 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
         }
     }
 
-    /// Keeps the worker while memory is scarce. Otherwise waiting requests could hold all of it,
-    /// and none would get another turn.
+    /// Converts partitions on a worker for one time slice, and then queues the request again or
+    /// starts its append. While memory is scarce, it ignores the time slice. Otherwise partly
+    /// converted requests could hold all the memory while they are queued, and no task could start.
     private void takeTurn() {
         long startedNanos = adapter.clock().nanoTime();
         long nanos;
@@ -113,11 +119,12 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
 
     private RecordBytes convertAndRelease(Partition partition, ByteBuf set) {
         try {
-            // The producer retries the partitions that do not fit.
+            // Once the request's converted batches have reached their size limit, its other
+            // partitions get a retriable error, so the producer sends them again.
             boolean fits = heldBytes < adapter.conversions().resultBytesMax();
             return fits ? convert(partition, set) : skip(partition, ErrorCode.REQUEST_TIMED_OUT, 0);
         } catch (RejectedMessagesException e) {
-            // The response has no field for the reason.
+            // Log the reason, because the old versions of the response have no field for it.
             log.debug(
                     "Rejected the messages from {} for {}: {}",
                     context.connection(),
@@ -151,7 +158,8 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
             partition.meters().recordAppend(0, 0, context.receivedNanos());
             return new SkippedRecords(ErrorCode.NONE);
         }
-        // The append counts the records that it recompresses.
+        // Count the records in the conversion metric only if the batch needs no other codec.
+        // Otherwise the append recompresses them, and counts them itself.
         Codec target = rules.targetCodec();
         if (target == null
                 || target.compression().id()
@@ -183,7 +191,8 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
         heldBytes = 0;
     }
 
-    /// Replaces KAFKA_STORAGE_ERROR, which old clients do not know and so would not retry.
+    /// Releases the converted batches and sends the response. Replaces KAFKA_STORAGE_ERROR, which
+    /// old clients do not know and so would not retry.
     @Override
     public void send(ProduceResponse response) {
         releaseBatches();

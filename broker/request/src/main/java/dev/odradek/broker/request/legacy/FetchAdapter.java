@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 /// Serves Fetch versions 0 to 3, whose clients know only the message formats 0 and 1.
 ///
 /// @param allowsConversion whether the configuration of a topic allows down-conversion
-/// @param scarceLoans permits to queue for a worker with scarce memory of tiered storage
+/// @param scarceLoans the permit that a fetch needs to keep batches from tiered storage while it is
+///   queued for a worker, if other readers need their memory
 record FetchAdapter(
         RequestHandler<FetchRequest, FetchResponse> delegate,
         PartitionLookup lookup,
@@ -37,7 +38,8 @@ record FetchAdapter(
     @Override
     public void handle(
             RequestContext context, FetchRequest request, Responder<FetchResponse> responder) {
-        // A client that sends many requests and reads nothing holds only one converted response.
+        // Start the fetch only when the connection's earlier responses are written. A client that
+        // sends many requests and reads nothing then holds only one converted response.
         responder.whenNext(new LegacyFetch(this, context, request, responder)::start);
     }
 }

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the partitions of a connection's fetches take turns. A converted response may be smaller
-/// than the client allows, and old clients always list their partitions in the same order.
+/// Rotates which partition comes first in the fetches of a connection, so that none starves. A
+/// converted response may be smaller than the client allows, and old clients always list their
+/// partitions in the same order.
 @OwnedBy("the connection's event loop")
 final class FetchRotation {
     private @Nullable FetchKey next;
@@ -22,7 +23,8 @@ final class FetchRotation {
 
     /// Returns the partitions in the order in which they fill the response.
     ///
-    /// @param fallback selects the first one, unless the previous response has left out one of them
+    /// @param fallback the index of the partition to start with, unless the previous response left
+    ///   out one of these partitions, which then comes first
     List<FetchedPartition> order(Map<FetchKey, FetchedPartition> partitions, int fallback) {
         var order = new ArrayList<>(partitions.values());
         int first = order.indexOf(partitions.get(next));
@@ -30,7 +32,8 @@ final class FetchRotation {
         return order;
     }
 
-    /// The first partition has had its turn, unless no other one is waiting.
+    /// Chooses the partition that the next fetch starts with: the first one that this response left
+    /// out although it has records. The partition that came first this time is considered last.
     void onResponse(List<FetchedPartition> order) {
         next =
                 Stream.concat(order.stream().skip(1), order.stream().limit(1))

@@ -68,12 +68,14 @@ final class FetchedPartition {
         return key;
     }
 
-    /// The next read, which starts after the batches that were skipped.
+    /// Returns this partition's entry for the next read. Its fetch offset is advanced past batches
+    /// that had no messages for the client.
     FetchPartition request() {
         return request;
     }
 
-    /// Null for a follower, or if the partition was not hosted when the fetch started.
+    /// Returns the topic ID, leader epoch and offset at which the client's fetch began. Null for a
+    /// follower, or if the partition was not hosted when the fetch started.
     SkippedOffsets.@Nullable Origin origin() {
         return origin;
     }
@@ -82,7 +84,8 @@ final class FetchedPartition {
         origin = value;
     }
 
-    /// Whether the batches hold memory that other readers of tiered storage need.
+    /// Whether the batches that were read come from tiered storage, and hold memory that its other
+    /// readers need.
     boolean hasScarceLoan() {
         return stored instanceof RemoteRecords remote && remote.isScarce();
     }
@@ -117,7 +120,8 @@ final class FetchedPartition {
                 && request.fetchOffset() < response.highWatermark();
     }
 
-    /// Whether the last read has ended before the next message and before the end of the log.
+    /// Whether the last read returned only batches without messages, such as transaction markers,
+    /// and stopped before the end of the log.
     boolean isSkipping() {
         return hasSkipped && isUnserved();
     }
@@ -153,7 +157,8 @@ final class FetchedPartition {
                 "the topic has message.downconversion.enable=false. Upgrade the client, or set that to true");
     }
 
-    /// Logs the reason, because many old clients silently repeat the fetch.
+    /// Fails the partition with `error`, and logs the reason, because many old clients silently
+    /// repeat the fetch.
     private void reject(ErrorCode error, String reason) {
         fail(error);
         var client = OldClient.of(context.clientId(), context.connection());
@@ -170,7 +175,9 @@ final class FetchedPartition {
                                         reason));
     }
 
-    /// Called on a worker. A failure after the first message is left to the client's next fetch.
+    /// Converts the batches that were read, and puts the messages or an error in the response.
+    /// Called on a worker. If a batch fails after some messages were converted, only these are
+    /// returned, and the client's next fetch gets the error.
     ///
     /// @param roomBytes the rest of the client's limit for the response
     void convert(DownConverter converter, int roomBytes) {
@@ -217,7 +224,8 @@ final class FetchedPartition {
         }
     }
 
-    /// Releases everything, if the response is not sent.
+    /// Releases the batches that were read and the converted messages. Called if the response is
+    /// not sent.
     void release() {
         releaseStored();
         if (response.records() instanceof ConvertedRecords converted) {
@@ -233,12 +241,14 @@ final class FetchedPartition {
         try (BatchFileScan scan = slice.scan(Math.min(SCAN_CHUNK_BYTES, slice.sizeBytes()))) {
             boolean wantsMore = true;
             while (wantsMore && scan.next()) {
-                // Only the CRC tells a large batch from a damaged length.
+                // Verify the CRC even of a batch that is too large to convert: only the CRC
+                // distinguishes a large batch from one with a damaged length field.
                 wantsMore =
                         (isOversized(scan.batch()) ? scan.verify() : scan.verifyWhole())
                                 && add(scan.batch(), converter);
             }
-            // The size limit may cut off any batch but the first.
+            // Throw if the scan ended at damage. An incomplete last batch is not damage, because
+            // the fetch's size limit may cut off any batch but the first.
             if (scan.end() != BatchFileScan.End.CUT_OFF
                     || scan.nextPosition() == slice.position()) {
                 scan.checkIntact();
@@ -246,7 +256,7 @@ final class FetchedPartition {
         }
     }
 
-    /// The download has verified the CRCs.
+    /// Converts batches from tiered storage. Their CRCs were already verified during the download.
     private void convertRemote(RemoteRecords remote, DownConverter converter) {
         var scanner = new BatchScanner().over(remote.view());
         boolean wantsMore = true;
@@ -259,7 +269,9 @@ final class FetchedPartition {
         return header.sizeBytes() > conversions.batchBytesMax();
     }
 
-    /// @return whether the next batch is wanted
+    /// Converts one batch. While the response has no messages, advances the fetch offset past it.
+    ///
+    /// @return whether the conversion should continue with the next batch
     private boolean add(RecordBatchView batch, DownConverter converter) {
         if (DownConverter.hasMessages(batch) && !isConvertible(batch, converter)) {
             return false;
@@ -272,7 +284,9 @@ final class FetchedPartition {
         return hasRoom;
     }
 
-    /// If not, and the batch is the first, also responds with the reason.
+    /// Returns whether a batch can be converted for this client. If it cannot, and no messages
+    /// precede it, also puts the reason in the response: an error, or an incomplete message if the
+    /// batch exceeds the client's hard size limit.
     private boolean isConvertible(RecordBatchView header, DownConverter converter) {
         if (hasHardLimit && header.sizeBytes() > request.partitionMaxBytes()) {
             if (converter.isEmpty()) {

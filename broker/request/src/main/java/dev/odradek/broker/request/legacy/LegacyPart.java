@@ -39,7 +39,8 @@ public final class LegacyPart implements NodePart, LegacyAdapters {
         this.meters = meters;
     }
 
-    /// A controller serves only the legacy versions that a broker of Kafka 3 may forward to it.
+    /// Returns the lowest version of an API that this node serves. A controller serves only the
+    /// legacy versions that a broker of Kafka 3 may forward to it.
     @Override
     public short lowestVersion(RequestHandler<?, ?> current) {
         return current.listeners().contains(ListenerRole.BROKER) || current.isForwardable()
@@ -63,7 +64,8 @@ public final class LegacyPart implements NodePart, LegacyAdapters {
                 new RequestVersion(api.id(), context.apiVersion()));
     }
 
-    /// Notes a client that has authenticated with a [RepeatedNonce]. Called on an event loop.
+    /// Records as old a client that has authenticated with the nonstandard SCRAM message of
+    /// librdkafka before 2.6.1 ([RepeatedNonce]). Called on an event loop.
     public void recordRepeatedNonce(OldClient client) {
         record(client, RepeatedNonce.REQUEST);
     }

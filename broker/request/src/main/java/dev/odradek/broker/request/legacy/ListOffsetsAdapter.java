@@ -37,7 +37,8 @@ record ListOffsetsAdapter(
         PartitionLookup lookup,
         Clock clock)
         implements Adapter<ListOffsetsRequest, ListOffsetsResponse> {
-    /// This version may name a partition repeatedly, and each query may list all its segments.
+    /// Limits how often one request may query the same partition. ListOffsets 0 allows repetitions,
+    /// and each of them may list all segments of the partition.
     private static final int QUERIES_PER_PARTITION_MAX = 16;
 
     @Override
@@ -96,7 +97,8 @@ record ListOffsetsAdapter(
         return errors;
     }
 
-    /// Builds the response, which is complete once the jobs have run.
+    /// Builds the response. Lookups by time are only added to `jobs`, so the response is complete
+    /// once those have run.
     private ListOffsetsResponse prepare(
             ListOffsetsRequest request, Map<TopicPartition, ErrorCode> errors, DirectoryJobs jobs) {
         var response = new ListOffsetsResponse();

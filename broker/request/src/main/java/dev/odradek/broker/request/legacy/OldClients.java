@@ -30,7 +30,7 @@ final class OldClients {
     static final int LINES_PER_TICK = 10;
     static final long TICK_MS = 1_000;
 
-    /// A full table drops the clients that have been idle for this time.
+    /// When the table of clients is full, those that have been idle for this time are removed.
     static final long IDLE_MS = 60 * 60_000;
 
     private static final long IDLE_CHECK_MS = 60_000;
@@ -78,12 +78,14 @@ final class OldClients {
         }
     }
 
-    /// Concurrent callers of [#record] may exceed the limit by one client each.
+    /// Whether the table of clients is full. Concurrent callers of [#record] may exceed the limit
+    /// by one client each.
     private boolean isFull() {
         return clients.size() >= CLIENTS_MAX;
     }
 
-    /// Returns whether the caller must start the timer.
+    /// Adds a client to the table, and queues its log line. Returns whether the caller must start
+    /// the timer that writes the lines.
     private synchronized boolean add(OldClient client, RequestVersion request) {
         Activity activity = clients.getOrDefault(client, new Activity(client));
         activity.record(request, clock.monotonicMs());
@@ -130,7 +132,9 @@ final class OldClients {
         }
     }
 
-    /// A full table is logged well within [#IDLE_MS], so this does not let [#unlogged] grow.
+    /// Removes idle clients if the table is full, and schedules the next check. The clients that
+    /// replace them cannot make [#unlogged] grow without bound, because logging a full table takes
+    /// far less than [#IDLE_MS].
     private void dropIdle() {
         long nowMs = clock.monotonicMs();
         if (isFull()) {

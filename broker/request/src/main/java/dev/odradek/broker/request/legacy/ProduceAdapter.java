@@ -22,7 +22,8 @@ record ProduceAdapter(
         Conversions conversions,
         Clock clock)
         implements Adapter<ProduceRequest, ProduceResponse> {
-    /// A converted batch may have its topic's codec.
+    /// The Produce version in which a converted request is handled: the first that allows zstd,
+    /// because a converted batch may be compressed with its topic's codec.
     private static final short VERSION_WITH_ZSTD = 7;
 
     /// @param current the handler of the current versions, including their authorization
@@ -47,7 +48,8 @@ record ProduceAdapter(
                 continue; // The handler rejects it.
             }
             for (PartitionProduceData data : topic.partitionData()) {
-                // The error is fixed here, because this broker may be the leader by the append.
+                // Record the error of a partition that this broker does not lead now. By the time
+                // of the append it may be the leader, but the messages would not be converted.
                 switch (lookup.find(topic.topicId(), topic.name(), data.index(), false)) {
                     case PartitionLookup.Found(Partition partition) -> produce.add(partition, data);
                     case PartitionLookup.NotHosted(ErrorCode error) ->

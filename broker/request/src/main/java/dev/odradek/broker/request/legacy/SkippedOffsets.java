@@ -14,7 +14,9 @@ import java.util.Map;
 final class SkippedOffsets {
     private static final int PARTITIONS_MAX = 1_000;
 
-    /// The client's offset in a log. Committed records do not change within a leader epoch.
+    /// The offset at which a client's fetch began, with the topic ID and leader epoch of the log.
+    /// Committed records do not change within a leader epoch, so a later fetch with an equal origin
+    /// can skip the same batches.
     record Origin(Uuid topicId, int leaderEpoch, long offset) {}
 
     private record Skip(Origin from, long toOffset) {}
@@ -22,14 +24,15 @@ final class SkippedOffsets {
     private final Map<FetchKey, Skip> skips = new HashMap<>();
     private long fetches;
 
-    /// Called once for each fetch.
+    /// Returns the connection's instance, and counts the fetch. Called once for each fetch.
     static SkippedOffsets onFetch(ConnectionState connection) {
         SkippedOffsets offsets = connection.attach(SkippedOffsets.class, SkippedOffsets::new);
         offsets.fetches++;
         return offsets;
     }
 
-    /// Advances a partition's first read to where the previous fetch from the same origin stopped.
+    /// Advances a partition's fetch offset past the batches that an earlier fetch has skipped, if
+    /// that fetch began at the same offset in the same topic and leader epoch.
     void resume(FetchedPartition partition, Partition hosted) {
         var origin =
                 new Origin(
@@ -52,7 +55,9 @@ final class SkippedOffsets {
         }
     }
 
-    /// Whether the next fetch can be expected to continue. Some clients reconnect for each fetch.
+    /// Whether the client's next fetch can be expected to continue after the batches that this one
+    /// has skipped. False for a connection's first fetch, because some clients reconnect for each
+    /// fetch, which loses the remembered offsets.
     boolean willResume(FetchedPartition partition) {
         return fetches > 1 && skips.containsKey(partition.key());
     }

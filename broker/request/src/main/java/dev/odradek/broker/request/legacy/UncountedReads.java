@@ -3,7 +3,8 @@ package dev.odradek.broker.request.legacy;
 import dev.odradek.broker.dispatch.FetchAdmission;
 
 /// Applies the client's quota to the reads of a [LegacyFetch], but keeps them out of the traffic
-/// metrics: what does not fit the converted response is discarded and read again.
+/// metrics. Batches that do not fit the converted response are discarded and read again, so they
+/// would be counted twice.
 record UncountedReads(FetchAdmission quota) implements FetchAdmission {
     @Override
     public boolean isDenied() {
