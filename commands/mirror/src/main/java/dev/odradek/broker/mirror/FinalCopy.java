@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Copies the last records and offsets for a planned stop, and checks that the source is idle.
 final class FinalCopy {
-    /// The time for which the source must not change. Closing a mirror cannot be undone.
+    /// The time for which the source's end offsets and group offsets must stay unchanged before the
+    /// mirrors are closed, because closing cannot be undone.
     private static final long QUIET_MS = 3_000;
 
     private static final String WAYS_OUT =
@@ -56,7 +57,8 @@ final class FinalCopy {
         this.groups = groups;
     }
 
-    /// Returns the mirrors if they are complete, and otherwise fails with what is missing.
+    /// Makes one attempt to bring the mirrors and their group offsets up to date with an idle
+    /// source. Returns the mirrors if they are complete, and otherwise fails with what is missing.
     CompletableFuture<Map<String, TopicMirror>> catchUp() {
         return topics.follow()
                 .thenCompose(_ -> {
@@ -76,7 +78,8 @@ final class FinalCopy {
                 .thenApply(_ -> mirrors);
     }
 
-    /// Closes the mirrors, and compares them with the source while they are still read-only.
+    /// Ends copying to the mirrors for good. While they are still read-only, checks that they end
+    /// at the same offsets as the source, and copies the group offsets once more.
     CompletableFuture<?> close(Map<String, TopicMirror> remaining) {
         remaining.forEach(this::requireIntact);
         return new StopAttempt(target, remaining)
@@ -103,8 +106,9 @@ final class FinalCopy {
                 });
     }
 
-    /// A new leader can report a lower end before Kafka 2.2, and a group is not listed while its
-    /// coordinator changes.
+    /// Whether `round` differs from the previous reading of the source only by lower end offsets or
+    /// missing groups, which stale responses can explain: a new leader can report a lower end
+    /// before Kafka 2.2, and a group is not listed while its coordinator changes.
     private boolean mayBeStale(GroupRound round) {
         return last.offsets().entrySet().containsAll(round.offsets().entrySet())
                 && round.ends().entrySet().stream()
@@ -112,7 +116,8 @@ final class FinalCopy {
                                 end.getValue() <= last.ends().getOrDefault(end.getKey(), -1L));
     }
 
-    /// Returns the possible differences that do not prevent the stop.
+    /// Returns warnings about differences between the clusters that do not prevent the stop:
+    /// skipped topics, and partitions that start later on the target.
     List<String> warnings() {
         return Stream.concat(
                         topics.skipped().stream()
@@ -122,7 +127,9 @@ final class FinalCopy {
                 .toList();
     }
 
-    /// An earlier stop may have made a topic writable, and then failed or missed its last check.
+    /// Fails if a topic that is skipped because it is already writable on the target is shorter
+    /// there than on the source. An earlier stop may have made it writable, and then failed or
+    /// missed its last check.
     private CompletableFuture<?> requireSkippedNotShorter() {
         return ahead(LogOffset.END, topics.skipped(), source, target)
                 .thenAccept(longer -> {
@@ -242,7 +249,9 @@ final class FinalCopy {
                 .filter(key -> !Objects.equals(now.get(key), before.get(key)));
     }
 
-    /// Mirrors that an interrupted stop has closed are compared by their ends.
+    /// Fails unless every partition is copied up to the source's end offset. A mirror that an
+    /// interrupted stop has already closed is no longer copied, so its final end offsets are
+    /// compared instead.
     private CompletableFuture<?> requireCopied() {
         var closed = new TreeMap<>(mirrors);
         closed.values().removeIf(mirror -> mirror.stage() != Stage.CLOSING);
@@ -267,7 +276,8 @@ final class FinalCopy {
         for (var end : round.ends().entrySet()) {
             long copied = ends.getOrDefault(end.getKey(), -1L);
             if (closed.contains(end.getKey().topic()) && copied != end.getValue()) {
-                // A lower end may be the stale high watermark of a new leader.
+                // The failure is permanent only if the source is longer than the copy. A lower end
+                // on the source may be the stale high watermark of a new leader.
                 throw new MirrorException(
                         "%s was closed at offset %s, but ends at %s on the source"
                                         .formatted(end.getKey(), copied, end.getValue())

@@ -27,17 +27,20 @@ import org.slf4j.LoggerFactory;
 public final class Mirror implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
 
-    /// A round reads every config, so rounds become rarer as the number of topics grows.
+    /// The pause between two rounds of topic updates grows by one interval for this many mirrors,
+    /// because each round reads the configs of all topics.
     private static final int TOPICS_PER_INTERVAL = 500;
 
     private static final long AFTER_CREATION_MS = 200;
 
-    /// Most obstacles last for a round or two, and are not worth a warning.
+    /// The number of consecutive rounds in which a problem must prevent copying before it is
+    /// logged. Most problems last for only a round or two.
     private static final int ROUNDS_UNTIL_WARNING = 3;
 
     /// @param groups null to copy no offsets
     /// @param bytesPerSecond 0 for no limit
-    /// @param intervalMs the pause between two rounds for topics, and between two for groups
+    /// @param intervalMs the pause between two rounds of copying topic metadata, and between two
+    ///   rounds of copying group offsets
     public record Options(
             Pattern topics, @Nullable Pattern groups, long bytesPerSecond, long intervalMs) {}
 
@@ -46,7 +49,8 @@ public final class Mirror implements AutoCloseable {
     private final TopicFollower topics;
     private final @Nullable GroupFollower groups;
 
-    /// By kind of round, the number of consecutive rounds that met each obstacle.
+    /// For topics and for group offsets: each problem that prevents copying, and the number of
+    /// consecutive rounds in which it has occurred.
     private final Map<String, Map<String, Integer>> obstacles = new TreeMap<>();
 
     private boolean closed;
@@ -91,7 +95,7 @@ public final class Mirror implements AutoCloseable {
         return obstacles.values().stream().flatMap(each -> each.keySet().stream()).toList();
     }
 
-    /// Returns the time as of which group offsets are copied, or -1.
+    /// Returns the time at which the latest copied group offsets were read from the source, or -1.
     public long groupsCopiedMs() {
         return groups == null ? TopicMirror.NEVER : groups.copiedMs();
     }

@@ -26,8 +26,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Makes mirrors writable. A stop that was interrupted is finished by running another, and copiers
-/// may keep running. Use an instance once, on the clusters' event loop.
+/// Stops mirrors: ends their copying, and makes them ordinary writable topics. An interrupted stop
+/// is finished by running another, and copier processes may keep running meanwhile. Use an instance
+/// once, on the clusters' event loop.
 public final class MirrorStop {
 
     /// @param topics the topics that were mirrors, and are now writable
@@ -47,8 +48,8 @@ public final class MirrorStop {
 
     /// @param timeoutMs how long each step is retried
     /// @param onWaiting receives the reasons for waiting
-    /// @param onAbort called once before each abort, because the next stop cannot list what an
-    ///   interrupted one has aborted
+    /// @param onAbort called once for each open transaction, before it is aborted. Reporting it
+    ///   later could lose it, because the next stop cannot list what an interrupted one has aborted
     public MirrorStop(
             RemoteCluster target,
             Clock clock,
@@ -63,12 +64,13 @@ public final class MirrorStop {
         this.onAbort = onAbort;
     }
 
-    /// Stops the mirrors as they are, without the source.
+    /// Stops the mirrors with the records that they have now, without contacting the source.
     public CompletableFuture<Result> now() {
         return step(
                         "No mirror was stopped",
                         () -> MirroredTopics.read(target, pattern).thenAccept(this::choose))
-                // The states have just been read, so only a second attempt reads them again.
+                // The first attempt uses the mirror states that were just read. Only retries read
+                // them again.
                 .thenCompose(_ -> attempt(chosen).exceptionallyCompose(_ -> makeWritable()))
                 .thenCompose(_ -> awaitWritable())
                 .thenApply(_ -> result());
@@ -103,8 +105,9 @@ public final class MirrorStop {
         chosen.putAll(mirrors);
     }
 
-    /// Returns the latest states of the chosen mirrors that are not stopped yet. A mirror that was
-    /// replaced keeps its old state, which the controller rejects.
+    /// Returns the latest states of the mirrors to stop that are not stopped yet. For a mirror that
+    /// was deleted and created again meanwhile, returns the old state, so that the controller
+    /// rejects the stop.
     private CompletableFuture<Map<String, TopicMirror>> remaining() {
         return target.refresh()
                 .thenCompose(_ -> TopicConfigs.read(target, chosen.keySet()))
@@ -135,7 +138,8 @@ public final class MirrorStop {
         }
     }
 
-    /// Producers do not retry a write that a leader rejects because it has not seen the stop yet.
+    /// Waits until every partition leader has seen the stop, because producers do not retry a write
+    /// that a leader rejects as read-only.
     private CompletableFuture<Boolean> awaitWritable() {
         return step(STILL_READ_ONLY, () -> target.refresh().thenCompose(this::requireWritable));
     }
@@ -145,7 +149,9 @@ public final class MirrorStop {
                 .thenAccept(probed -> probed.orThrow("confirm the stop of"));
     }
 
-    /// @param state the state in which a failure of this step leaves the topics
+    /// Runs one step of the stop, with retries.
+    ///
+    /// @param state the start of the error message: the state in which a failure leaves the topics
     private CompletableFuture<Boolean> step(String state, Supplier<CompletableFuture<?>> attempt) {
         return retry.run(() -> attempt.get().thenApply(_ -> true))
                 .exceptionally(failure -> {

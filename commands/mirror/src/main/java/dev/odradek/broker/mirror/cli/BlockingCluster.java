@@ -23,7 +23,8 @@ import java.util.function.Function;
 ///
 /// @param file the client properties, for error messages
 record BlockingCluster(RemoteCluster remote, Path file) {
-    /// On a busy machine, a new JVM can need longer than one request for TLS and SASL.
+    /// The number of attempts at the first request. On a busy machine, a new JVM can need longer
+    /// than the request timeout to set up TLS and SASL.
     private static final int CONNECT_ATTEMPTS = 3;
 
     /// Starts a call on the event loop, and waits for its result.
@@ -31,7 +32,8 @@ record BlockingCluster(RemoteCluster remote, Path file) {
         return completedFuture(remote).thenComposeAsync(call, remote.loop()::execute).join();
     }
 
-    /// Runs a call for each item on the event loop, `inFlight` of them in each round trip.
+    /// Runs a call for each item on the event loop, in batches of `inFlight` concurrent calls, and
+    /// waits for all of them.
     <T> void callForEach(
             Collection<T> items, int inFlight, Function<T, CompletableFuture<?>> call) {
         call(_ ->
@@ -43,7 +45,8 @@ record BlockingCluster(RemoteCluster remote, Path file) {
         return call(_ -> remote.sendToAny(api, _ -> request));
     }
 
-    /// Reads the metadata as the first request, whose failure is usually due to the settings.
+    /// Connects to the cluster and returns its metadata. A failure of this first request is usually
+    /// due to the client properties, so the error refers to them.
     ClusterView connect() {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -74,8 +77,9 @@ record BlockingCluster(RemoteCluster remote, Path file) {
         });
     }
 
-    /// Returns the brokers that are known to reject copy writes. Releases that accept them also
-    /// send node reports.
+    /// Returns the brokers that are known not to support mirrors. It tests whether they add
+    /// Odradek's node report to a DescribeLogDirs response, because every release that supports
+    /// mirrors does.
     List<Integer> brokersWithoutMirrors() {
         var responses = sendToAll(Apis.DESCRIBE_LOG_DIRS, NodeReportTag.probe()).values();
         responses.values().removeIf(each -> !NodeReportTag.isUnsupported(each));

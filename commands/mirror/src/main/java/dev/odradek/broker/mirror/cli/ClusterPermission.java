@@ -20,7 +20,8 @@ final class ClusterPermission {
 
     private ClusterPermission() {}
 
-    /// Has the controller validate a change of a mirror's state, without applying it. Unlike the
+    /// Returns whether the target's user lacks ALTER on the cluster. To find out, it has the
+    /// controller validate a change of a mirror's state, without applying it. Unlike a query of the
     /// authorized operations, this also shows whether the target's release needs the permission.
     ///
     /// @param topics the selected topics, which need not exist in the target
@@ -47,7 +48,8 @@ final class ClusterPermission {
             if (!MirrorException.isRetriable(e)) {
                 throw e;
             }
-            // The commands themselves wait for an unavailable controller, and report a denial.
+            // Treat the permission as granted. The command that follows waits for an unavailable
+            // controller, and reports a denial itself.
             return false;
         }
     }

@@ -23,9 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 
-/// Shows the state of the mirrors, from the two clusters alone.
+/// Shows the stage and lag of the mirrors. It queries only the two clusters, so no copier has to be
+/// running.
 final class DescribeCommand {
-    /// A fetch returns a whole batch, and guarantees one only for its first partition.
+    /// The number of concurrent fetches that measure the lag in seconds. Each partition needs its
+    /// own fetch, because only the first partition is sure to get a batch, and each response holds
+    /// a whole batch in memory.
     private static final int FETCHES_IN_FLIGHT = 32;
 
     private final BlockingCluster source;
@@ -43,7 +46,7 @@ final class DescribeCommand {
         this.output = output;
     }
 
-    /// Returns false if a topic is halted or its lag is unknown.
+    /// Prints the mirrors. Returns false if a topic is halted or its lag is unknown.
     boolean run(Pattern topics, Pattern groups) {
         ClusterView to = target.connect();
         var mirrors = target.call(remote -> MirroredTopics.read(remote, topics));
@@ -94,7 +97,8 @@ final class DescribeCommand {
     }
 
     private void measure(List<TopicPartition> partitions) {
-        // The target comes first, so that it cannot overtake the source's values.
+        // Read the target's offsets first. Otherwise a running copier could advance them past the
+        // end offsets that were read from the source.
         var copied = offsets(target, LogOffset.END, partitions);
         var starts = offsets(source, LogOffset.START, partitions);
         sourceEnds.putAll(offsets(source, LogOffset.END, List.copyOf(starts.keySet())));

@@ -36,7 +36,8 @@ record DiskUsage(Results<Integer, DescribeLogDirsResponse> brokers) {
                 : null;
     }
 
-    /// Returns an upper bound, because log directories can share a volume.
+    /// Returns the usable space of all log directories together, or null if it is unknown. It is an
+    /// upper bound, because log directories can share a volume.
     @Nullable Long usableBytes() {
         long sum = 0;
         for (var broker : brokers.values().values()) {

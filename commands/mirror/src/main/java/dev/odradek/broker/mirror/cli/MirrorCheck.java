@@ -60,11 +60,13 @@ final class MirrorCheck {
     private final Problems errors = new Problems();
     private final Problems warnings = new Problems();
 
-    /// A copier that restarts only warns, because one bad topic or broker must not let the records
-    /// of all others expire.
+    /// Whether `run` is continuing existing mirrors of this source. Errors are then only warnings,
+    /// because one bad topic or broker must not keep the copier from restarting while the records
+    /// of all other topics expire.
     private boolean isResuming;
 
-    /// The target's default, once it has reported it.
+    /// The target's default replication factor, once a validation of topic creation has returned
+    /// it.
     private int replicationFactor = 1;
 
     MirrorCheck(
@@ -150,7 +152,7 @@ final class MirrorCheck {
                                 .formatted(mirror.sourceClusterId()));
             } else if (to.leader(new TopicPartition(topic, 0)).epoch()
                     >= TopicMirror.EPOCH_DISTANCE) {
-                // Its leader epochs are all that remains of a mirror after the stop.
+                // The topic is a stopped mirror. Only its very high leader epochs still show that.
                 warnings.add("Skipping topic ", topic, ", whose mirror was stopped");
             } else {
                 errors.add(
@@ -259,7 +261,8 @@ final class MirrorCheck {
     private void checkClusterPermission(List<String> topics) {
         if (ClusterPermission.isMissing(target, topics)) {
             errors.add(ClusterPermission.MISSING);
-            // No topic could be copied, so a warning is not enough.
+            // Without this permission no topic can be copied, so fail even if the copier is
+            // resuming.
             isResuming = false;
         }
     }
@@ -319,7 +322,8 @@ final class MirrorCheck {
         for (var topic : target.send(Apis.CREATE_TOPICS, request).topics()) {
             replicationFactor = Math.max(replicationFactor, topic.replicationFactor());
             ErrorCode error = ErrorCode.of(topic.errorCode());
-            // A second copier may have just created it.
+            // An existing topic is no error, because a second copier may have just created the
+            // mirror.
             if (error != ErrorCode.NONE && error != ErrorCode.TOPIC_ALREADY_EXISTS) {
                 errors.add(
                         "The target cannot create the mirror ",
@@ -329,7 +333,8 @@ final class MirrorCheck {
         }
     }
 
-    /// Returns the number of groups.
+    /// Checks that the groups can be read on the source and committed on the target. Returns the
+    /// number of matching groups that were read.
     private int checkGroups(Set<String> topics) {
         var groups = source.call(remote -> new GroupOffsets(remote).read(options.groups()));
         groups.errors()
@@ -343,7 +348,9 @@ final class MirrorCheck {
         return groups.values().size();
     }
 
-    /// A heartbeat without a member changes nothing. Any broker first checks it for Read.
+    /// Checks that the target's user has the Read permission on a group. It sends a heartbeat
+    /// without a member ID, which changes nothing. Any broker will do, because it checks the
+    /// permission first.
     private CompletableFuture<?> checkGroup(String group) {
         return target.remote()
                 .sendToAny(Apis.HEARTBEAT, _ -> new HeartbeatRequest().groupId(group))

@@ -72,7 +72,8 @@ public final class MirrorTool {
     }
 
     private static boolean execute(MirrorOptions options, Output output) {
-        // Only the log has the reason for a failed handshake or authentication.
+        // Print log lines as warnings, because only the log has the reason for a failed handshake
+        // or authentication.
         NodeLog.toReceiver((_, line) -> output.warning(line));
         try {
             return new MirrorTool(options, output).dispatch();

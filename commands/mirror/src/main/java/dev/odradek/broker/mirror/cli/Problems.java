@@ -9,7 +9,8 @@ import java.util.Map;
 final class Problems {
     private static final int NAMES_PER_LINE = 10;
 
-    /// The text around a name.
+    /// The text of a problem before and after the name of the topic, partition or group that it
+    /// affects.
     private record Message(String before, String after) {}
 
     private final Map<Message, List<String>> names = new LinkedHashMap<>();

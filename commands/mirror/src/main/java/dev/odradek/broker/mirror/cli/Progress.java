@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 record Progress(long timeMs, long copiedBytes, Map<TopicPartition, CopyProgress> partitions) {
     /// Returns the offsets that remain to be copied, or null if any partition's are unknown.
     static @Nullable Long lag(Collection<CopyProgress> partitions) {
-        // A copier that has not found its topics yet must not look finished.
+        // Without partitions the lag is unknown, not 0: a copier that has not found its topics yet
+        // must not look finished.
         return partitions.isEmpty() || partitions.stream().anyMatch(each -> each.lag() < 0)
                 ? null
                 : partitions.stream().mapToLong(CopyProgress::lag).sum();

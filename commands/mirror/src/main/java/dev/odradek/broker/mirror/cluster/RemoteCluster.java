@@ -41,10 +41,12 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteCluster implements AutoCloseable {
     public static final int TIMEOUT_MS = 15_000;
 
-    /// A controller limits the metadata records of one request to 10,000.
+    /// The maximum number of metadata records that one admin request should cause. A controller
+    /// rejects a request with more than 10,000.
     public static final int RECORDS_PER_REQUEST = 5_000;
 
-    /// Limits the timeouts that add up while a large cluster is unreachable.
+    /// The number of known brokers that [#sendToAny] tries, in addition to the bootstrap servers.
+    /// It limits the timeouts that add up while a large cluster is unreachable.
     private static final int BROKERS_PER_CALL = 3;
 
     private static final Set<ApiKey> READS =
@@ -91,7 +93,8 @@ public final class RemoteCluster implements AutoCloseable {
         this.loop = loop;
     }
 
-    /// Returns a client that throws if it is used for anything but reading.
+    /// Returns a client for the source cluster. It throws on any request that could change the
+    /// cluster.
     public static RemoteCluster source(
             PeerChannels peers, List<PeerAddress> bootstrap, TaskQueue loop) {
         return new RemoteCluster(
@@ -117,7 +120,7 @@ public final class RemoteCluster implements AutoCloseable {
         return view;
     }
 
-    /// Reads the metadata of all topics, which never creates one.
+    /// Reads the metadata of all topics into [#view]. The request never creates a topic.
     public CompletableFuture<ClusterView> refresh() {
         return sendToAny(
                         Apis.METADATA,
@@ -168,7 +171,9 @@ public final class RemoteCluster implements AutoCloseable {
             }
             case PeerOutcome.Failed<R> failed -> {
                 unreachable.add(broker);
-                // Settings that have worked before are not at fault: the broker may be starting.
+                // An authentication failure is permanent only before the first metadata response.
+                // After that the credentials are known to work, and the broker may just be
+                // starting.
                 boolean isPermanent = failed.unauthenticated() && view.brokers().isEmpty();
                 throw failure(api, broker, failed.reason(), isPermanent);
             }
@@ -177,7 +182,8 @@ public final class RemoteCluster implements AutoCloseable {
         }
     }
 
-    /// Tries brokers until one responds. They take turns, so that a stale one blocks nothing.
+    /// Sends a request to one broker after another until one responds. The first broker changes
+    /// with each Metadata request, so that one with stale metadata cannot block progress.
     public <Q extends Message, R extends Message> CompletableFuture<R> sendToAny(
             Api<Q, R> api, RequestBuilder<Q> request) {
         if (api.key() == ApiKey.METADATA) {
@@ -206,7 +212,8 @@ public final class RemoteCluster implements AutoCloseable {
         return rotated.stream().sorted(Comparator.comparing(unreachable::contains));
     }
 
-    /// A broker that is down must not hide that another has rejected the credentials.
+    /// Returns the earlier failure if it is permanent, and otherwise the later one. A broker that
+    /// is down must not hide that another has rejected the credentials.
     private static <R> CompletableFuture<R> mostSevere(Throwable earlier, Throwable later) {
         return failedFuture(MirrorException.isRetriable(earlier) ? later : earlier);
     }
@@ -230,7 +237,8 @@ public final class RemoteCluster implements AutoCloseable {
                                 .thenAccept(response -> reader.accept(response, results)));
     }
 
-    /// Runs one call for each broker, and fails the keys that it leaves without a result.
+    /// Groups the keys by the broker that `route` returns, and runs `call` once for each broker.
+    /// Every key that ends up without a value or an error in `results` gets an error.
     public static <K, V> CompletableFuture<Results<K, V>> scatter(
             Collection<K> keys,
             Function<K, @Nullable PeerAddress> route,

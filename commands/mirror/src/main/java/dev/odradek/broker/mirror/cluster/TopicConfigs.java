@@ -57,8 +57,9 @@ public record TopicConfigs(Map<String, String> values, Set<String> overrides) {
                 .thenApply(_ -> results);
     }
 
-    /// A Kafka broker does not return the state of a mirror, which would then look stopped. So
-    /// read-only topics without a state are read again from the other brokers.
+    /// Reads the configs again, from each broker in turn, for topics that are read-only but show no
+    /// mirror state. An Apache Kafka broker in the target does not return that config, so a mirror
+    /// would look stopped.
     private static CompletableFuture<Boolean> revealMirrors(
             RemoteCluster target, List<String> topics, Results<String, TopicConfigs> results) {
         Supplier<List<String>> hidden =
@@ -120,7 +121,7 @@ public record TopicConfigs(Map<String, String> values, Set<String> overrides) {
     private static TopicConfigs of(DescribeConfigsResult result) {
         var configs = new TopicConfigs(new TreeMap<>(), new TreeSet<>());
         for (var config : result.configs()) {
-            // Thousands of topics repeat the same few dozen strings.
+            // Intern the names and values, because thousands of topics repeat the same few dozen.
             if (config.value() != null) {
                 configs.values.put(config.name().intern(), config.value().intern());
             }

@@ -9,10 +9,11 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Identifies a batch in a way that survives compaction, which thins each replica differently.
+/// Identifies a batch, so that the last batch of a copy can be compared with the source's. The
+/// comparison tolerates compaction, which removes different records from each replica.
 ///
 /// @param baseOffset -1 if the copy no longer has its last batch
-/// @param checksums of the last records, by offset
+/// @param checksums the checksums of the batch's last records, by offset
 record BatchFingerprint(long baseOffset, long producerId, Map<Long, Integer> checksums) {
     static final BatchFingerprint NONE =
             new BatchFingerprint(-1, BatchLayout.NO_PRODUCER_ID, Map.of());
@@ -51,7 +52,8 @@ record BatchFingerprint(long baseOffset, long producerId, Map<Long, Integer> che
         return crc.getValue();
     }
 
-    /// Whether the source's batch cannot be the origin of this one, the last of a copy.
+    /// Whether the source's batch proves that the histories differ: it cannot be the origin of this
+    /// batch, which is the last one of the copy.
     ///
     /// @param original the source's first batch at or after the offsets of this one
     /// @param rewritten `original` as it would be copied
@@ -62,12 +64,15 @@ record BatchFingerprint(long baseOffset, long producerId, Map<Long, Integer> che
         if ((original.isControl() ? original : batch).baseOffset() >= end) {
             return false;
         }
-        // Compaction keeps the last offset of a batch, except in the old formats.
+        // The source's batch must end where the copy ends, because compaction keeps the last offset
+        // of a batch, except in the old message formats.
         if (original.magic() == BatchLayout.MAGIC && original.nextOffset() != end) {
             return true;
         }
         if (checksums.isEmpty() && producerId == BatchLayout.NO_PRODUCER_ID) {
-            // Without compaction, only a gap or a foreign control batch leaves such a copy.
+            // The copy's last batch has no records and no producer. Without compaction, it can only
+            // stand for a gap or for a control batch that is not a transaction marker, so the
+            // source must have no records there either.
             return baseOffset >= 0 && !isCompacted && !other.checksums.isEmpty();
         }
         boolean isForeignControl = original.isControl() && !batch.isControl();

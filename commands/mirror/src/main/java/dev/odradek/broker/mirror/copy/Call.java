@@ -1,9 +1,10 @@
 package dev.odradek.broker.mirror.copy;
 
-/// The requests that copy a partition. Those before [#FETCH] verify the copy, in this order.
+/// The kinds of request that copy a partition from the source to the target. Those before [#FETCH]
+/// verify that the existing copy matches the source, and run in this order.
 enum Call {
-    /// Reads the source's log start. It comes first so that, even with two copiers, a position
-    /// below it proves a gap.
+    /// Reads the source's log start offset. It is read before the end of the copy, so that a copy
+    /// that ends below it has certainly missed records, even if a second copier is writing.
     READ_START,
     /// Reads the committed end of the copy.
     PROBE,
@@ -13,14 +14,16 @@ enum Call {
     CHECK_EPOCH,
     /// Reads the last copied batch from the source.
     COMPARE,
-    /// Distinguishes a source that is too short from one whose high watermark lags.
+    /// Fetches from the source at the end of the copy, to distinguish a source whose log is shorter
+    /// than the copy from one whose high watermark only lags.
     CHECK_END,
-    /// Reads records that are known to exist, so it never waits for idle partitions.
+    /// Fetches source records that are known to exist, so the request never waits for idle
+    /// partitions.
     FETCH,
-    /// Waits for new records.
+    /// Waits for new records on the source, for partitions that have fetched all known ones.
     POLL,
     WRITE,
-    /// Advances the log start of the copy.
+    /// Advances the log start offset of the copy to that of the source.
     TRIM;
 
     boolean isForTarget() {

@@ -10,8 +10,9 @@ final class CatchUpTime {
     private long goalMs;
     private long beganMs;
 
-    /// The time of a fetch for an empty copy, or -1. It lasts only once its records are written,
-    /// because another copier may begin the copy with older ones.
+    /// The time of the latest fetch for a copy without records, or -1. It becomes [#beganMs] for
+    /// good only once the fetched records are written, because another copier may begin the copy
+    /// with records that it fetched earlier.
     private long beginningMs = -1;
 
     CatchUpTime(long createdMs) {
@@ -49,7 +50,8 @@ final class CatchUpTime {
         return caughtUpMs;
     }
 
-    /// When the copy was last known to be empty. Earlier tombstones had nothing to delete in it.
+    /// Returns the latest time at which the copy was known to be empty. Tombstones that were
+    /// written before then had nothing to delete in the copy, so missing them is harmless.
     long beganMs() {
         return Math.max(beganMs, beginningMs);
     }

@@ -4,12 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of one partition's copy. An unknown number is -1.
 ///
-/// @param position the committed end of the copy, or the source's log start before a long copy
-///   begins
+/// @param position the committed end offset of the copy, or the source's log start offset while the
+///   copy is still empty and far behind
 /// @param sourceEnd the source's high watermark
 /// @param caughtUpMs a time up to which all records of the source are copied
-/// @param isVerified whether the source's current leader confirmed the copy's history, and the log
-///   start has followed
+/// @param isVerified whether the copy was verified against the source's current leader, and its log
+///   start offset has caught up with the source's
 /// @param obstacle the reason why copying waits
 public record CopyProgress(
         long position,

@@ -44,14 +44,18 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One request to one broker, which makes the same call for many partitions.
+/// One request to one broker and its response. It performs the same [Call] for many partitions, and
+/// passes each [PartitionCopy] its result.
 final class Exchange {
     private static final int POLL_MS = 500;
 
-    /// Some Kafka releases cancel a read from tiered storage when the wait of the fetch ends.
+    /// The maximum wait of a fetch that is repeated because the source withheld records. It is long
+    /// because some Kafka releases cancel a read from tiered storage when the wait of the fetch
+    /// ends.
     private static final int SLOW_READ_MS = 5_000;
 
-    /// The longest time for which a partition with a slow follower delays the rest of its request.
+    /// The timeout of writes and deletions on the target. It bounds how long a partition with a
+    /// slow follower delays the other partitions of its request.
     private static final int COMMIT_TIMEOUT_MS = 3_000;
 
     private static final int TIMEOUT_MS = 30_000;
@@ -59,7 +63,7 @@ final class Exchange {
     private static final int CONSUMER = -1;
     private static final long EARLIEST = -2;
 
-    /// Receives the end of an exchange, after the partitions have received their results.
+    /// Notified when an exchange has ended, after the partitions have received their results.
     interface Listener {
         /// @param recordBytes the size of the records that were fetched or committed
         void onDone(int throttleMs, long recordBytes);
@@ -147,7 +151,8 @@ final class Exchange {
         for (var topic : response.topics()) {
             for (var result : topic.partitions()) {
                 Pending asked = take(topic.topic(), result.partition());
-                // Before Kafka 2.3 this request needs ClusterAction. The comparison remains.
+                // Before Kafka 2.3, OffsetForLeaderEpoch needs the ClusterAction permission. If it
+                // is denied, skip the epoch check: the last batch is still compared.
                 boolean isDenied =
                         result.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
                 if (asked != null && (isDenied || succeeded(asked, result.errorCode()))) {
@@ -159,7 +164,8 @@ final class Exchange {
     }
 
     private void fetch(int bytes, int partitionBytes, long wallMs) {
-        // A broker fills the response in the order of the request.
+        // Put the partitions that were served longest ago first, because a broker fills the
+        // response in the order of the request.
         partitions.sort(Comparator.comparingLong(PartitionCopy::servedNanos));
         var topics =
                 byTopic(
@@ -331,7 +337,9 @@ final class Exchange {
         return topics;
     }
 
-    /// @param reader returns the throttle time
+    /// Sends the request, and fails every partition for which it brings no result.
+    ///
+    /// @param reader passes the response's results to the partitions, and returns its throttle time
     private <Q extends Message, R extends Message> void send(
             Api<Q, R> api, Q request, Function<R, Integer> reader) {
         channel.send(
@@ -359,13 +367,15 @@ final class Exchange {
         return name.isEmpty() ? names.getOrDefault(topicId, name) : name;
     }
 
-    /// Returns null unless the partition still waits for this result.
+    /// Marks a partition's call as complete, and returns its entry. Returns null if the result must
+    /// be ignored, because the partition was not requested or its copy has restarted since.
     private @Nullable Pending take(String topic, int index) {
         Pending asked = pending.remove(new TopicPartition(topic, index));
         return asked != null && asked.copy.complete(call, asked.token) ? asked : null;
     }
 
-    /// Reports an error to the partition, if there is one.
+    /// Returns whether `errorCode` is NONE, and otherwise reports the error to the partition's
+    /// copy.
     private boolean succeeded(Pending asked, short errorCode) {
         ErrorCode error = ErrorCode.of(errorCode);
         if (error != ErrorCode.NONE) {

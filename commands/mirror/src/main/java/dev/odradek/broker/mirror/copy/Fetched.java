@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// One partition of a fetch response.
 ///
 /// @param records valid only during the callback
-/// @param isFirst whether it was first in the request. Only then is it exempt from the size limits,
-///   so that an empty result means something
+/// @param isFirst whether the partition was first in the request, and the response was not
+///   throttled. Only then is it exempt from the size limits, so that an empty result shows that the
+///   broker had no batch to return
 /// @param hasTopicId whether the broker checked the topic ID, as Kafka does since 3.1
 /// @param sentMs the wall-clock time of the request
 record Fetched(

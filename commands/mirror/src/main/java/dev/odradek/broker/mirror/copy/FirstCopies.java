@@ -8,26 +8,30 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BinaryOperator;
 
-/// Decides when the copy of a long partition begins.
+/// Decides when the initial copy of a long partition may begin.
 ///
-/// Retention can overtake a copy that is still in the source's oldest segment, which halts its
-/// topic. An empty copy is not at risk. So only a few run at a time, one for each source broker,
-/// and leave that segment quickly.
+/// If the source's retention deletes records that a begun copy has not reached, the topic halts.
+/// That risk is highest while the copy is in the source's oldest segment, and an empty copy is not
+/// at risk. So only a few initial copies run at a time, one for each source broker, and they leave
+/// that segment quickly.
 final class FirstCopies {
-    /// The number of offsets above which a partition is long.
+    /// A partition is long, and its initial copy must wait for its turn, if more than this many
+    /// offsets remain to be copied.
     static final long LONG_OFFSETS = 1_000;
 
     private static final int BROKERS_MAX = 8;
 
-    /// A partition whose turn failed goes last. Compacted topics go first: until they have caught
-    /// up, a restarted copier counts `delete.retention.ms` from the creation of the mirror.
+    /// The order in which waiting partitions begin. Those whose earlier attempts failed go last.
+    /// Otherwise compacted topics go first, because they are more urgent: until they have caught
+    /// up, a restarted copier counts `delete.retention.ms` from the creation of the mirror, and may
+    /// halt them after that time.
     private static final Comparator<PartitionCopy> ORDER =
             Comparator.comparingInt(PartitionCopy::turns)
                     .thenComparing(copy -> !copy.isCompacted());
 
     private FirstCopies() {}
 
-    /// Returns the partitions that begin now.
+    /// Lets the next waiting partitions begin their initial copy, and returns them.
     static List<PartitionCopy> admit(Collection<PartitionCopy> partitions) {
         var busy = new HashSet<PeerAddress>();
         var next = new LinkedHashMap<PeerAddress, PartitionCopy>();

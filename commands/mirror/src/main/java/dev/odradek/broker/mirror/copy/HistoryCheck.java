@@ -8,10 +8,13 @@ import dev.odradek.wire.record.RecordBatchView;
 /// Verifies that the source continues the history of one partition's copy, and halts the copy if it
 /// does not. Its steps are the calls before [Call#FETCH].
 final class HistoryCheck {
-    /// A deposed leader also looks too short, until the metadata names its successor.
+    /// How long the source may look shorter than the copy before the copy halts. A deposed leader
+    /// also looks too short, until the metadata names its successor.
     static final long SHORT_SOURCE_GRACE_MS = 30_000;
 
-    /// Longer than a poll, and too short to delete a topic, create it and fill it again.
+    /// The longest time between two fetch responses in which the source topic is assumed not to
+    /// have been recreated. It is longer than a poll, and too short to delete a topic, create it
+    /// and fill it again.
     private static final long UNOBSERVED_MS_MAX = 1_000;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -84,8 +87,9 @@ final class HistoryCheck {
         }
     }
 
-    /// The first offset of the last batch, because its last one may lie in a gap of another
-    /// history.
+    /// Returns the offset at which to fetch the source's batch for the comparison. It is normally
+    /// the first offset of the copy's last batch: if the source has another history, the last
+    /// offset may lie in a gap, and the fetch would return a later batch.
     long comparedOffset() {
         return tail.baseOffset() < 0
                 ? copy.end() - 1
@@ -125,7 +129,9 @@ final class HistoryCheck {
             onTail(copy.end(), BatchFingerprint.NONE);
             return;
         }
-        // If the offset has expired instead, the next attempt finds a new log start.
+        // The source lacks the offset, so halt if that lasts for the grace period. If retention has
+        // deleted the offset instead, the retry finds a new log start offset, which resets that
+        // period.
         shortSinceMs = Math.min(shortSinceMs, clock.monotonicMs());
         if (clock.monotonicMs() - shortSinceMs >= SHORT_SOURCE_GRACE_MS) {
             copy.halt("the source is shorter than the copy, which ends at offset " + copy.end());
@@ -145,7 +151,8 @@ final class HistoryCheck {
         shortSinceMs = NEVER;
     }
 
-    /// Whether another topic may have taken the name between two fetches, which causes no error.
+    /// Whether the source topic may have been deleted and created again between two fetches. A
+    /// fetch without a topic ID returns no error in that case.
     boolean mayBeRecreated() {
         return mayBeRecreated;
     }

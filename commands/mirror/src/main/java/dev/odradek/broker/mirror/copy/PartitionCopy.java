@@ -22,7 +22,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Copies one partition. After its [HistoryCheck], it fetches and writes at the same time.
+/// Copies one partition from the source to the target. After a [HistoryCheck] has verified the
+/// existing copy, it fetches the next batches while it writes the previous ones.
 ///
 /// There is one way to recover. After any error, leader change or write by another copier, it
 /// discards what it has fetched and verifies the copy again.
@@ -53,10 +54,12 @@ final class PartitionCopy {
     private int emptyFetches;
     private boolean isVerified;
 
-    /// The end of a suspected gap, whose last offset is fetched next, or -1.
+    /// The end offset of a suspected gap (committed offsets without records) on the source, or -1.
+    /// The next fetch requests the gap's last offset to confirm it.
     private long gapEnd = -1;
 
-    /// The source's end when this copier began. Unlike the current end, it is always reached.
+    /// The source's high watermark when this copier began the partition, or -1. It marks the end of
+    /// the initial copy, because the current end of a busy source may never be reached.
     private long firstEnd = -1;
 
     private boolean isAdmitted;
@@ -72,7 +75,8 @@ final class PartitionCopy {
     private long trimAtMs = Long.MIN_VALUE;
     private @Nullable String trimFailure;
 
-    /// Whether the last of [#unwritten] must wait for another verification.
+    /// Whether the last batches in [#unwritten] may come from a recreated source topic, so the copy
+    /// must be verified again before they are written.
     private boolean isLastSuspect;
 
     PartitionCopy(TopicPartition id, CopiedTopic topic, Clock clock) {
@@ -137,12 +141,14 @@ final class PartitionCopy {
         };
     }
 
-    /// Whether the copy is empty, and waits for [FirstCopies].
+    /// Whether the copy is still empty, and waits until [FirstCopies] lets its long initial copy
+    /// begin.
     boolean awaitsTurn() {
         return isVerified && !isAdmitted && isUntouched() && isFarBehind();
     }
 
-    /// Whether other long partitions wait for this one. They do not while it is blocked.
+    /// Whether this partition is running a long initial copy, which makes other long partitions
+    /// wait ([FirstCopies]). False while an error blocks it, so that they can begin.
     boolean hasTurn() {
         return isFarBehind()
                 && (isAdmitted || !isUntouched())
@@ -163,20 +169,22 @@ final class PartitionCopy {
         return firstEnd - fetchOffset > FirstCopies.LONG_OFFSETS;
     }
 
-    /// Returns the token for [#complete].
+    /// Marks a call as in flight, and returns the token to pass to [#complete].
     int begin(Call call) {
         inFlight.add(call);
         return attempt;
     }
 
-    /// Returns false if the call's result must be ignored, because it precedes a restart.
+    /// Marks a call as no longer in flight. Returns false if its result must be ignored, because
+    /// the copy has restarted since the call began.
     boolean complete(Call call, int token) {
         return token == attempt && inFlight.remove(call);
     }
 
     void onSourceStart(long offset) {
         if (offset != sourceStart) {
-            // A turn that began at an expired offset does not count.
+            // The source's log start has moved, so earlier attempts at the initial copy may have
+            // failed only because their offset had expired. They must not lower its priority.
             turns = 0;
             history.resetGrace();
         }
@@ -246,7 +254,8 @@ final class PartitionCopy {
     private void accept(Fetched fetched) {
         history.onInRange(fetched);
         if (fetched.highWatermark() < fetchOffset) {
-            // A new leader learns the high watermark only when its followers have fetched.
+            // Wait without restarting: a new leader's high watermark can be lower than what was
+            // already fetched, until its followers have fetched from it.
             obstacle = notCommitted();
             return;
         }
@@ -293,8 +302,9 @@ final class PartitionCopy {
         }
     }
 
-    /// Keeps the fetched batches, so that a copier whose fetches are always far apart still
-    /// advances.
+    /// Verifies the copy again before it writes batches that may come from a recreated topic, once
+    /// all earlier batches are written. Unlike a restart, it keeps the fetched batches, so that a
+    /// copier whose fetches are always far apart still advances.
     private void verifyBeforeSuspect() {
         if (isLastSuspect && unwritten.size() == 1) {
             isLastSuspect = false;
@@ -302,7 +312,9 @@ final class PartitionCopy {
         }
     }
 
-    /// Returns an empty batch if the source ends with offsets that have no records.
+    /// Handles a fetch without new batches. If the source's log is confirmed to end with offsets
+    /// that have no records, returns an empty batch that advances the copy past them, and otherwise
+    /// null.
     private @Nullable RewrittenBatches trailingGap(Fetched fetched) {
         if (gapEnd >= 0) {
             return fetched.isFirst() && fetched.highWatermark() >= gapEnd
@@ -314,7 +326,8 @@ final class PartitionCopy {
                     ? RewrittenBatches.gapUntil(fetchOffset)
                     : null;
         }
-        // Only the high watermark of an earlier response is sure to be older than this read.
+        // Bound the gap by the high watermark of an earlier response. Only that one is certainly
+        // older than this read, so the offsets below it were committed when they were read.
         long committed = Math.min(sourceEnd, fetched.highWatermark());
         if (isVerified && committed > fetchOffset && confirmsGap(fetched)) {
             gapEnd = committed;
@@ -322,8 +335,9 @@ final class PartitionCopy {
         return null;
     }
 
-    /// Counts a response without a batch below the high watermark, and returns whether compaction
-    /// explains it.
+    /// Counts a fetch response that has no batch although its offset is below the high watermark.
+    /// Returns true if that has happened often enough to prove a gap, and a gap is possible: on the
+    /// source, only in a compacted topic.
     boolean confirmsGap(Fetched fetched) {
         if (!fetched.isFirst()
                 || fetched.records().isReadable()
@@ -333,7 +347,8 @@ final class PartitionCopy {
         emptyFetches = 0;
         Call step = history.step();
         if (step == Call.READ_TAIL) {
-            // A crash can leave an empty segment after a copied gap, whatever the cleanup policy.
+            // The empty response came from the target. A crash can leave an empty segment there
+            // after a copied gap, whatever the cleanup policy.
             return true;
         }
         if (!topic.isCompacted()) {
@@ -369,7 +384,8 @@ final class PartitionCopy {
         onProgress();
     }
 
-    /// Continues after the batches that the leader has accepted, as after those of another copier.
+    /// Handles a write of which the target's leader has appended only the first batches. The copy
+    /// restarts and continues at the new log end, as after a write by another copier.
     void onPartlyWritten() {
         backoff.onSuccess();
         retry(null);
@@ -401,7 +417,10 @@ final class PartitionCopy {
         }
     }
 
-    /// @param reason null if another copier is making progress
+    /// Discards the fetched batches, and verifies the copy again after a backoff.
+    ///
+    /// @param reason the problem to report, or null if there is none, as when another copier is
+    ///   making progress
     void retry(@Nullable String reason) {
         obstacle = reason;
         retryAtMs = clock.monotonicMs() + backoff.onFailure();
@@ -431,7 +450,7 @@ final class PartitionCopy {
         history.continueAt(Call.READ_START);
     }
 
-    /// The offset that a request names.
+    /// Returns the offset that the request for `call` fetches from, or deletes records up to.
     long offset(Call call) {
         return switch (call) {
             case READ_TAIL -> end() - 1;
@@ -510,7 +529,8 @@ final class PartitionCopy {
         return history;
     }
 
-    /// When the partition last had its turn in a fetch.
+    /// Returns when a fetch last returned batches for this partition, or had it in first place.
+    /// Fetches list the partitions that have waited longest first.
     long servedNanos() {
         return servedNanos;
     }

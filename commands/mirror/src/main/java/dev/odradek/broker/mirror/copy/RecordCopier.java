@@ -32,14 +32,16 @@ import org.jspecify.annotations.Nullable;
 /// the total does not depend on the number of partitions.
 @OwnedBy("the command's event loop")
 public final class RecordCopier implements AutoCloseable {
-    /// The budget for records that wait to be committed. The round of fetches that fills it may
-    /// exceed it.
+    /// The memory budget for fetched records that the target has not committed yet. The fetches
+    /// that are in flight when it fills up may exceed it.
     private static final int BUFFER_BYTES = 8 << 20;
 
-    /// The budget for one round of fetches, which the brokers that have work share.
+    /// The total size limit of the concurrent fetches. It is divided among the brokers that have
+    /// partitions to fetch.
     private static final int ROUND_BYTES = 16 << 20;
 
-    /// A response has room for the last batches of only a few partitions.
+    /// The maximum number of partitions in a fetch that reads last batches to verify copies. A
+    /// response has room for the batches of only a few partitions.
     private static final int TAILS_PER_FETCH = 64;
 
     private static final int FETCH_BYTES_MAX = 3 << 20;
@@ -47,8 +49,8 @@ public final class RecordCopier implements AutoCloseable {
     private static final long REFRESH_MS = 1_000;
     private static final long IDLE_CONNECTION_MS = 60_000;
 
-    /// A poll names all idle partitions, so one active partition must not repeat it for each
-    /// record.
+    /// The minimum time between two polls of a broker for new records. A poll lists all partitions
+    /// that have caught up, so one active partition must not cause a new poll for each record.
     private static final long POLL_INTERVAL_MS = 50;
 
     private static final List<Call> CALLS = List.of(Call.values());
@@ -76,7 +78,8 @@ public final class RecordCopier implements AutoCloseable {
             return readyAtMs == Long.MAX_VALUE || !queued.isEmpty();
         }
 
-        /// Old Kafka releases never serve a fetch that exceeds the quota of a whole window.
+        /// Halves the fetch size if a quota has withheld all records, and otherwise increases it
+        /// slowly. Old Kafka releases never serve a fetch that exceeds the quota of a whole window.
         void adaptFetchSize(boolean isWithheld) {
             fetchBytesMax =
                     Math.clamp(
@@ -117,7 +120,8 @@ public final class RecordCopier implements AutoCloseable {
         this.onHalt = onHalt;
     }
 
-    /// Replaces the set of topics. The target's metadata must be as recent as their configs.
+    /// Replaces the set of topics to copy. The cached metadata of the target must be at least as
+    /// recent as the configs from which `topics` was built.
     public void copy(Collection<CopiedTopic> topics) {
         var previous = partitions;
         partitions = new TreeMap<>();
@@ -187,7 +191,8 @@ public final class RecordCopier implements AutoCloseable {
         timer = closed ? null : source.loop().schedule(delayMs, this::tick);
     }
 
-    /// Finds the calls that time has made due. A response queues only its own partitions.
+    /// Checks all partitions periodically, and sends the requests that are due, as after a backoff.
+    /// This is needed because a response queues the next requests only for its own partitions.
     private void tick() {
         tickIn(TICK_MS);
         enqueue(partitions.values());
@@ -233,7 +238,8 @@ public final class RecordCopier implements AutoCloseable {
         });
     }
 
-    /// Returns the leaders of the target that have used up their share of the buffer.
+    /// Returns the target's brokers that have used up their share of the memory for unwritten
+    /// records. Fetching pauses for the partitions that they lead.
     private Set<PeerAddress> fullTargets() {
         buffering.removeIf(copy -> copy.bufferedBytes() == 0);
         var buffered = new HashMap<PeerAddress, Integer>();
@@ -271,7 +277,8 @@ public final class RecordCopier implements AutoCloseable {
                     connection.adaptFetchSize(throttleMs > 0 && recordBytes == 0);
                     count(call, recordBytes);
                     due.forEach(this::reportHalt);
-                    // A channel may fail a request while it is being dispatched.
+                    // Continue in a new task, because a channel may fail a request at once, and so
+                    // call this listener while dispatch() iterates over the connections.
                     var _ = source.loop().schedule(0, () -> continueWith(due, withTurn));
                 };
         int bytes = Math.min(fetchBytes(call), connection.fetchBytesMax);
@@ -297,7 +304,8 @@ public final class RecordCopier implements AutoCloseable {
         long roundBytes =
                 bytesPerSecond == 0 ? ROUND_BYTES : Math.min(ROUND_BYTES, bytesPerSecond / 2);
         int bytes = Math.clamp(roundBytes / brokers, 1, FETCH_BYTES_MAX);
-        // Polls and checks get a fraction of the budget: a partition with more moves on to FETCH.
+        // Polls and verifications get a quarter of the size. A partition that has more records than
+        // a poll returns continues with FETCH.
         return call == Call.FETCH ? bytes : Math.ceilDiv(bytes, 4);
     }
 
@@ -334,7 +342,8 @@ public final class RecordCopier implements AutoCloseable {
             return;
         }
         refreshAtMs.put(cluster, Long.MAX_VALUE);
-        // After a failure the partitions keep their obstacles, which cause the next refresh.
+        // A failed refresh needs no handling: the partitions remain blocked, so a later tick
+        // refreshes the metadata again.
         var _ =
                 cluster.refresh()
                         .whenComplete((_, _) -> {

@@ -14,13 +14,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
-/// Batches of the source, rewritten for a copy write.
+/// Batches of the source, rewritten for appending to the mirror at the same offsets: they are in
+/// the current message format, and have the mirror's producer IDs.
 ///
 /// @param end the offset after the last batch
 /// @param sourceEpoch the source's leader epoch of the last batch, or -1
 /// @param hasGaps whether the source has removed records in their range
 record RewrittenBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGaps) {
-    /// Applies to the few batches that must be decompressed in memory.
+    /// The memory limit for decompressing a record, or a whole batch of an old format. Most batches
+    /// are copied without decompression.
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
     /// Returns an empty batch that moves the end of the log to `end`.
@@ -33,8 +35,9 @@ record RewrittenBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGap
     /// Rewrites the records at and after `from`, up to the first batch that is invalid or
     /// truncated.
     ///
-    /// @param leaderEpoch the epoch of the fetch. A leader that is deposed while it responds may
-    ///   send its successor's batches (KAFKA-18723), which would hide a truncation
+    /// @param leaderEpoch the leader epoch in the fetch request. Batches of later epochs are
+    ///   invalid: a leader that is deposed while it responds may send its successor's batches
+    ///   (KAFKA-18723), which would hide a truncation
     /// @return null if there is no such record
     /// @throws MalformedBatchException if the first batch is invalid
     static @Nullable RewrittenBatches rewrite(
@@ -125,7 +128,8 @@ record RewrittenBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGap
         }
     }
 
-    /// DeleteRecords can move the log start into a batch. The records before it must not reappear.
+    /// Writes a batch without its records before offset `from`. DeleteRecords can move the source's
+    /// log start into a batch, and the deleted records must not reappear in the copy.
     private static void writeSuffix(RecordBatchView batch, long from, ByteBuf out) {
         int skipped = (int) (from - batch.baseOffset());
         int sequence =

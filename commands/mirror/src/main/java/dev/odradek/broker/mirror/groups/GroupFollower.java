@@ -22,8 +22,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one [GroupRound] after the other. A round is kept until the mirrors reach it, so that
-/// offsets advance even if the mirrors always lag.
+/// Copies group offsets continuously, one snapshot ([GroupRound]) at a time. A snapshot is kept
+/// until the mirrors have reached its end offsets, and is then committed, so that group offsets
+/// advance even if the mirrors always lag.
 public final class GroupFollower {
     private final RemoteCluster source;
     private final RemoteCluster target;
@@ -32,7 +33,8 @@ public final class GroupFollower {
     private final TopicFollower topics;
     private final List<String> unreadable = new ArrayList<>();
 
-    /// The producer shifts identify the mirrors for which the pending round was read.
+    /// The producer ID shift of each mirror for which the pending round was read. It is random for
+    /// each mirror, so it reveals a mirror that was deleted and created again.
     private Map<String, Long> shifts = Map.of();
 
     private @Nullable GroupRound pending;
@@ -53,15 +55,17 @@ public final class GroupFollower {
         this.topics = topics;
     }
 
-    /// The time at which the latest committed round was read, or -1.
+    /// Returns the time at which the latest committed group offsets were read from the source, or
+    /// -1.
     public long copiedMs() {
         return copiedMs;
     }
 
-    /// Tries to finish a round.
+    /// Commits the pending snapshot of group offsets if the mirrors have reached it, or reads a new
+    /// one if none is pending and valid.
     ///
-    /// @return a line for each group that the latest round left out, and what holds the next one
-    ///   back
+    /// @return a line for each group that the latest commit left out, and the reason why the next
+    ///   commit has to wait
     public CompletableFuture<List<String>> follow() {
         CompletableFuture<GroupRound> round =
                 pending != null && hasSameMirrors() && !isTruncated(pending)
@@ -88,7 +92,9 @@ public final class GroupFollower {
                                                     + group
                                                     + ": Cannot read its offsets on the source: "
                                                     + error));
-                    // The output may be in a topic or partition that is only as old as the offsets.
+                    // Refresh the metadata after reading the offsets. The groups may have written
+                    // their output to a topic or partition that was created just before they
+                    // committed.
                     return source.refresh()
                             .thenCompose(_ -> GroupRound.of(read.values(), source, roundTopics()));
                 });
@@ -115,7 +121,8 @@ public final class GroupFollower {
         return shifts.keySet();
     }
 
-    /// Whether the source lost records of the round before they were copied.
+    /// Whether the source now ends before an end offset of `round`, so it has lost records and the
+    /// mirrors may never reach that offset.
     private boolean isTruncated(GroupRound round) {
         return topics.copier().progress().entrySet().stream()
                 .anyMatch(copy ->
@@ -138,10 +145,12 @@ public final class GroupFollower {
         if (pending == null) {
             pending = round;
             readMs = clock.wallMs();
-            // The copier has yet to fetch after this time.
+            // Do not commit a new round yet: the copier must first catch up with the source as of
+            // this time.
             return completedFuture(leftOut);
         }
-        // A stop also advances the last stable offset, so the stage is checked after it.
+        // Check that the mirrors are still copying after reading their last stable offsets, because
+        // a stop also advances those, by aborting open transactions.
         return round.requireStable(target)
                 .thenCompose(
                         _ -> MirroredTopics.probe(target, round.ends().keySet(), ErrorCode.NONE))
@@ -158,7 +167,9 @@ public final class GroupFollower {
                 });
     }
 
-    /// A mirror can be long enough and yet hold records that the source has replaced.
+    /// Fails unless the copier has caught up with every partition since the round was read. Offsets
+    /// alone prove nothing: a mirror can be long enough and yet hold records that the source has
+    /// replaced.
     private void requireVerified(GroupRound round) {
         var progress = topics.copier().progress();
         for (TopicPartition partition : round.ends().keySet()) {

@@ -29,7 +29,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
-/// Reads the groups of one cluster. It remembers their coordinators, so use one for each round.
+/// Reads the committed offsets of the groups of one cluster. It caches their coordinators, so use a
+/// new instance for each round of copying.
 public final class GroupOffsets {
     static final int GROUPS_PER_REQUEST = 200;
     private static final int REQUIRE_STABLE_SINCE = 7;
@@ -45,7 +46,8 @@ public final class GroupOffsets {
         this(cluster, false);
     }
 
-    /// @param requireStable whether a group fails while an open transaction has offsets for it
+    /// @param requireStable whether reading a group fails while an open transaction has offsets for
+    ///   it
     public GroupOffsets(RemoteCluster cluster, boolean requireStable) {
         this.cluster = cluster;
         this.requireStable = requireStable;
@@ -60,8 +62,9 @@ public final class GroupOffsets {
                 .thenCompose(_ -> fetchAll(coordinators.keySet()));
     }
 
-    /// Returns the possible coordinators, so that an unreachable broker without groups blocks
-    /// nothing. A stop queries all brokers, because a stale view must not hide a group from it.
+    /// Returns the brokers to list groups from: only the leaders of the offsets topic, so that an
+    /// unreachable broker without groups blocks nothing. With `requireStable`, which a stop uses,
+    /// returns all brokers, because stale metadata must not hide a group from a stop.
     private Collection<PeerAddress> candidates(ClusterView view) {
         var leaders = new LinkedHashSet<PeerAddress>();
         for (var partition : view.partitions(List.of(InternalTopics.GROUP_OFFSETS))) {
@@ -95,7 +98,8 @@ public final class GroupOffsets {
         return new MirrorException("Cannot list the groups of the " + cluster + ": " + reason);
     }
 
-    /// Reads groups of the target, which need not exist.
+    /// Finds the coordinators of groups on the target, and reads their offsets. The groups need not
+    /// exist.
     CompletableFuture<Results<String, Map<TopicPartition, Committed>>> find(List<String> groups) {
         return cluster.sendToAny(
                         Apis.FIND_COORDINATOR,
@@ -116,10 +120,11 @@ public final class GroupOffsets {
         return requireNonNull(coordinators.get(group));
     }
 
-    /// Returns whether groups that [#read] has returned have members.
+    /// Returns for each group whether it has members. The groups must come from [#read].
     public CompletableFuture<Results<String, Boolean>> haveMembers(Collection<String> groups) {
         var results = new Results<String, Boolean>();
-        // ListGroups has no states before Kafka 2.6, and DescribeGroups knows only classic groups.
+        // Use the state from ListGroups if there is one, because DescribeGroups knows only classic
+        // groups. Before Kafka 2.6 there is none, so such groups are described.
         var unknown = new ArrayList<String>();
         for (String group : groups) {
             String state = states.getOrDefault(group, "");
@@ -163,7 +168,8 @@ public final class GroupOffsets {
                         (_, _) -> offsets.errors().keySet().forEach(offsets.values()::remove));
     }
 
-    /// Before Kafka 3.0 a request has only one group, so the others follow in a pipeline.
+    /// Fetches the offsets of groups from their coordinator. Before Kafka 3.0, an OffsetFetch
+    /// request holds only one group, so the other groups then follow in pipelined requests.
     private CompletableFuture<?> fetch(PeerAddress broker, List<String> groups) {
         return cluster.send(broker, Apis.OFFSET_FETCH, version -> request(version, groups))
                 .thenCompose(response -> {

@@ -18,11 +18,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// The offsets of the source's groups, and its log ends at a later time. Once the mirrors are
-/// stable up to those ends, they have all input and output of the work that the offsets stand for.
+/// A snapshot of the source: the committed offsets of its groups, and its log end offsets, which
+/// are read afterward. Once the last stable offsets of the mirrors reach those ends, the mirrors
+/// have every record that the groups consumed or produced before they committed.
 public record GroupRound(
         Map<String, Map<TopicPartition, Committed>> offsets, Map<TopicPartition, Long> ends) {
-    /// Reads the log ends of the topics, and keeps only the offsets in them.
+    /// Reads the source's log end offsets of `topics`, and drops the group offsets of other topics.
     public static CompletableFuture<GroupRound> of(
             Map<String, Map<TopicPartition, Committed>> offsets,
             RemoteCluster source,
@@ -57,7 +58,7 @@ public record GroupRound(
                 });
     }
 
-    /// Commits the offsets that are ahead of the target's.
+    /// Commits on the target those group offsets that are ahead of the target's.
     ///
     /// @return a line for each group that would repeat or skip records on the target
     public CompletableFuture<List<String>> commit(RemoteCluster target) {
@@ -99,7 +100,8 @@ public record GroupRound(
             TopicPartition partition = entry.getKey();
             Committed wanted = entry.getValue();
             Committed known = current.getOrDefault(partition, new Committed(-1, "", -1));
-            // Only a consumer of the mirror commits an epoch there.
+            // An offset with a leader epoch shows that the group's consumers have moved to the
+            // target, because the copier commits no epoch.
             boolean hasMoved = known.leaderEpoch() >= 0;
             if (wanted.offset() > ends.getOrDefault(partition, -1L)) {
                 problems.put(
@@ -133,7 +135,8 @@ public record GroupRound(
                 .unknownTaggedFields(List.of(PrivateTag.FORWARD_ONLY.field(new byte[0])));
     }
 
-    /// The coordinator rejects a commit without a member ID if the group has members.
+    /// Sends a commit, and adds any rejection to `problems`. The commit has no member ID, so the
+    /// coordinator rejects it if the group has members on the target.
     private static CompletableFuture<?> send(
             RemoteCluster target,
             GroupOffsets groups,

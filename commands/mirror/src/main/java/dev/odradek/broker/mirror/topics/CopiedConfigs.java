@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides which configs a mirror takes from its source.
 final class CopiedConfigs {
-    /// Configs that depend on the cluster, and those that hold the mirror's state.
+    /// The topic configs that are never copied: those that depend on the cluster, and those that
+    /// hold the mirror's state.
     private static final Pattern LOCAL =
             Pattern.compile(
                     "(odradek|remote|local|internal)\\..*|.*\\.throttled\\.replicas"
@@ -27,13 +28,15 @@ final class CopiedConfigs {
             Pattern.compile(
                     "cleanup\\.policy|(delete\\.)?retention\\..*|.*\\.compaction\\.lag\\.ms|message\\.timestamp\\..*");
 
-    /// Leaves room for adding a timestamp.
+    /// A duration that in effect never ends. It is half the maximum, so that adding a timestamp
+    /// cannot overflow.
     private static final String NEVER_MS = Long.toString(Long.MAX_VALUE / 2);
 
     private CopiedConfigs() {}
 
-    /// Returns the mirror's overrides. Unknown configs are left out, and an invalid value becomes
-    /// the nearest valid one, or one that deletes nothing.
+    /// Returns the config overrides that the mirror of a source topic should have. Unknown configs
+    /// are left out. A value that is invalid here becomes the nearest valid one, or one that
+    /// deletes nothing.
     static Map<String, String> of(TopicConfigs source) {
         var values = new TreeMap<>(source.values());
         // Kafka 3.6 split this config in two (KIP-937).
@@ -42,7 +45,8 @@ final class CopiedConfigs {
             values.putIfAbsent("message.timestamp.before.max.ms", difference);
             values.putIfAbsent("message.timestamp.after.max.ms", difference);
         }
-        // Redpanda disables these with -1, for which the nearest valid value means "at once".
+        // Redpanda disables these two configs with -1. That is invalid here, and the nearest valid
+        // value would mean "at once", so use "never" instead.
         values.replace("delete.retention.ms", "-1", NEVER_MS);
         values.replace("segment.ms", "-1", NEVER_MS);
         var copied = new TreeMap<String, String>();
@@ -85,7 +89,8 @@ final class CopiedConfigs {
                         Integer.MAX_VALUE);
     }
 
-    /// Returns -1 if the source never compacts tombstones away.
+    /// Returns the source topic's `delete.retention.ms`, or -1 if the source never removes
+    /// tombstones by compaction.
     static long tombstoneRetentionMs(TopicConfigs source) {
         boolean isCompacted =
                 source.values().getOrDefault("cleanup.policy", "").contains("compact");

@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 
 /// Finds mirrors, and reads and writes their state.
 public final class MirroredTopics {
-    /// Topics of brokers that their metadata does not mark as internal.
+    /// The names of the internal topics of Kafka and other vendors' brokers, which are never
+    /// mirrored. Metadata responses do not mark all of them as internal.
     private static final Pattern INTERNAL =
             Pattern.compile(
                     "__(consumer_offsets|transaction_state|share_group_state|remote_log_metadata)"
@@ -64,7 +65,8 @@ public final class MirroredTopics {
         return mirrors;
     }
 
-    /// The controller rejects a state if the topic has reached a later stage, or is stopped.
+    /// Stores each mirror's state in its topic config on the target. The controller rejects a state
+    /// if the topic has reached a later stage, or is no longer a mirror.
     static CompletableFuture<Results<String, Boolean>> store(
             RemoteCluster target, Map<String, TopicMirror> states) {
         var changes = new TreeMap<String, Map<String, Optional<String>>>();
@@ -73,7 +75,8 @@ public final class MirroredTopics {
         return TopicConfigs.alter(target, changes);
     }
 
-    /// Sends empty copy writes, whose error code shows the stage that each leader has reached.
+    /// Queries the stage that each partition leader of the target has reached. It sends a
+    /// [CopyWrite] without records, whose error code shows the stage.
     ///
     /// @return the log ends of the partitions that responded with `expected`
     public static CompletableFuture<Results<TopicPartition, Long>> probe(

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// A copied transaction whose marker was not copied.
+/// A transaction that is open in a mirror: its records were copied, but its commit or abort marker
+/// was not. A stop aborts it.
 ///
 /// @param producerId the ID in the mirror
 public record OpenTransaction(
@@ -50,7 +51,8 @@ public record OpenTransaction(
                 var partition = new TopicPartition(topic.name(), each.partitionIndex());
                 var open = new ArrayList<OpenTransaction>();
                 for (var producer : each.activeProducers()) {
-                    // Clients may be writing already, if another stop has finished first.
+                    // List only the transactions of copied producer IDs. Clients may already be
+                    // writing their own, if another stop has finished first.
                     if (producer.currentTxnStartOffset() >= 0
                             && producer.producerId() >= TopicMirror.PRODUCER_ID_MIN) {
                         open.add(

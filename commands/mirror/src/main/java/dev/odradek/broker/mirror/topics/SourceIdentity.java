@@ -38,8 +38,9 @@ final class SourceIdentity {
                 : null;
     }
 
-    /// Returns the halted states of the suspects for which every source broker shows a mismatch. A
-    /// halt is final, so neither stale metadata nor a missing permission may cause one.
+    /// Checks with every source broker whether the source topics of `suspects` were deleted or
+    /// replaced. Returns the halted state for each mirror on which all brokers agree. A halt is
+    /// final, so neither stale metadata nor a missing permission may cause one.
     static CompletableFuture<Map<String, TopicMirror>> confirm(
             RemoteCluster source, Map<String, TopicMirror> suspects, ClusterView target) {
         var halted = new TreeMap<>(suspects);

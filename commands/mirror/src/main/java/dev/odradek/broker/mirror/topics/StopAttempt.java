@@ -40,9 +40,11 @@ public final class StopAttempt {
         });
     }
 
-    /// Runs all steps.
+    /// Makes the mirrors writable: ends their copying, aborts their open transactions, and removes
+    /// the configs that keep them read-only.
     ///
-    /// @param onAbort called before a marker is sent, because its response can be lost
+    /// @param onAbort called for each open transaction before its abort marker is sent, because the
+    ///   response can be lost
     public CompletableFuture<?> finish(Consumer<OpenTransaction> onAbort) {
         return fence().thenCompose(_ -> OpenTransaction.find(target, partitions()))
                 .thenCompose(found -> {
@@ -77,7 +79,9 @@ public final class StopAttempt {
                 .toList();
     }
 
-    /// A leader that has closed a topic knows every partition that a copier can have written to.
+    /// Drops from this attempt each topic for which a leader's metadata lists a partition that was
+    /// not closed. A leader that has closed a topic knows every partition that a copier can have
+    /// written to, whereas the cached metadata may be stale.
     private void keepComplete(MetadataResponse response) {
         for (TopicPartition partition :
                 ClusterView.of(response).partitions(topics.values().keySet())) {
@@ -87,7 +91,8 @@ public final class StopAttempt {
         }
     }
 
-    /// The last stable offset passes a transaction only when its marker is replicated.
+    /// Drops from this attempt each topic with a partition whose last stable offset is below its
+    /// end. That offset passes an aborted transaction only when its marker is replicated.
     private void keepStable(Results<TopicPartition, Long> stable) {
         keep(stable)
                 .forEach((partition, offset) -> {

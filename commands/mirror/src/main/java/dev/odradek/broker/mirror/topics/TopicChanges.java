@@ -41,7 +41,8 @@ final class TopicChanges {
     /// The reasons why topics do not match their sources yet.
     final SortedMap<String, String> obstacles = new TreeMap<>();
 
-    /// The topics that this or an earlier request has created, but the target did not report yet.
+    /// The topics that this round or an earlier one has created on the target, but that its
+    /// metadata did not list yet.
     final Set<String> unseen = new TreeSet<>();
 
     private final List<CreatableTopic> created = new ArrayList<>();
@@ -81,7 +82,8 @@ final class TopicChanges {
         created.add(copy);
     }
 
-    /// States are stored apart from configs, so that a rejected config cannot delay them.
+    /// Applies the changes to the target. The mirrors' states are stored in other requests than
+    /// their copied configs, so that a rejected config cannot delay a state.
     CompletableFuture<?> apply() {
 
         return MirroredTopics.store(target, states)
@@ -96,7 +98,8 @@ final class TopicChanges {
                                 this::createTopics));
     }
 
-    /// A topic whose state the controller has just rejected may be stopped, and is left alone.
+    /// Adds the new partitions, but only to topics whose mirror state was just stored. If the
+    /// controller rejected the state, the mirror may have been stopped, and must not be changed.
     private CompletableFuture<?> addPartitions(Results<String, Boolean> stored) {
         report("store its state", stored);
         partitionCounts.keySet().retainAll(stored.values().keySet());

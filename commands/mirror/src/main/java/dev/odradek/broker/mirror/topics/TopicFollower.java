@@ -35,7 +35,8 @@ public final class TopicFollower implements AutoCloseable {
     private static final long CAUGHT_UP_PERIOD_MS = 60_000;
     private static final long CAUGHT_UP_PERIOD_MIN_MS = 5_000;
 
-    /// Brokers learn of new topics late, and with ZooKeeper they briefly know none after a restart.
+    /// How long a topic may be missing from a cluster's metadata before that is believed. Brokers
+    /// learn of new topics late, and with ZooKeeper they briefly know none after a restart.
     private static final long MISSING_TOPIC_GRACE_MS = 30_000;
 
     private final RemoteCluster source;
@@ -46,16 +47,19 @@ public final class TopicFollower implements AutoCloseable {
     private final RecordCopier copier;
     private final Map<String, CopiedTopic> copied = new TreeMap<>();
 
-    /// Halts that the target does not report yet.
+    /// The states of the mirrors that this process has halted, until the target's configs show the
+    /// halt.
     private final Map<String, TopicMirror> halts = new TreeMap<>();
 
-    /// Since when every round has confirmed that a source topic is missing.
+    /// For each source topic that is missing, the time since which every round has confirmed that.
     private final Map<String, Long> missingSinceMs = new TreeMap<>();
 
-    /// Since when the target's controller has had a topic that its brokers do not report.
+    /// For each topic that was created on the target but is missing from its brokers' metadata, the
+    /// time at which that was first noticed.
     private final Map<String, Long> unseenSinceMs = new TreeMap<>();
 
-    /// Topics that were seen to stop. They are not created again if they are deleted.
+    /// The topics that this process has seen change from mirrors to ordinary topics. They are not
+    /// mirrored again if they are deleted on the target.
     private final Set<String> stopped = new HashSet<>();
 
     private Map<String, Map<String, Optional<String>>> proposedConfigs = Map.of();
@@ -63,7 +67,8 @@ public final class TopicFollower implements AutoCloseable {
     private SortedMap<String, TopicMirror> mirrors = new TreeMap<>();
     private TopicChanges lastRound;
 
-    /// @param random chooses the producer shifts of new mirrors; null to create none
+    /// @param random chooses the distance by which each new mirror shifts producer IDs; null to
+    ///   create no mirrors
     public TopicFollower(
             RemoteCluster source,
             RemoteCluster target,
@@ -96,7 +101,8 @@ public final class TopicFollower implements AutoCloseable {
                 .toList();
     }
 
-    /// Whether there are new mirrors, which the next round that sees them starts to copy.
+    /// Whether mirrors were created recently that the target's metadata does not list yet. The
+    /// first round that finds them there starts to copy them.
     public boolean hasCreated() {
         return unseenSinceMs.values().stream().anyMatch(this::isRecent);
     }
@@ -120,7 +126,8 @@ public final class TopicFollower implements AutoCloseable {
                 && (stopped.contains(name) || targetConfigs.values().containsKey(name));
     }
 
-    /// Runs one round. Halts are stored first, because the source may be unreachable.
+    /// Runs one round: compares the topics of both clusters, and updates the mirrors. Pending halts
+    /// are stored on the target before the source is read, because the source may be unreachable.
     public CompletableFuture<?> follow() {
 
         return MirroredTopics.configs(target, pattern)
@@ -161,7 +168,8 @@ public final class TopicFollower implements AutoCloseable {
         LOG.error("Mirror {} has halted: {}", name, halted.haltReason());
         halts.put(name, halted);
         mirrors.computeIfPresent(name, (_, known) -> known.mayBecome(halted) ? halted : known);
-        // Stored at once, since a restarted copier may not find the cause. Rounds retry a failure.
+        // Store the halt at once, because a restarted copier may not detect its cause again. If
+        // this request fails, the following rounds repeat it.
         var _ = MirroredTopics.store(target, Map.of(name, halted));
     }
 
@@ -263,7 +271,8 @@ public final class TopicFollower implements AutoCloseable {
         if (!next.equals(mirror)) {
             changes.obstacles.put(name, "Its new size limit is being copied");
         }
-        // The copier's progress may still be that of a deleted mirror with this name.
+        // Use the copier's catch-up time only if the previous round also copied this topic.
+        // Otherwise it may still belong to a deleted mirror with the same name.
         long caughtUpMs =
                 proposedConfigs.containsKey(name) ? copier.caughtUpMs(name) : TopicMirror.NEVER;
         if (source.view().partitionCount(name) > partitions) {
@@ -278,8 +287,10 @@ public final class TopicFollower implements AutoCloseable {
         return next;
     }
 
-    /// Aims at one metadata record per second for all topics together, within the five minutes that
-    /// alerts allow. A restarted copier may halt a compacted topic whose stored time is too old.
+    /// Returns how often a mirror's catch-up time is stored in its state. The period aims at one
+    /// metadata record per second for all topics together, but stays below the five minutes that
+    /// alerts allow. It can be shorter for a compacted topic, which a restarted copier may halt if
+    /// the stored time is too old.
     private long caughtUpPeriodMs(long tombstoneRetentionMs) {
         long periodMs =
                 Math.clamp(mirrors.size() * 1_000L, CAUGHT_UP_PERIOD_MS, 4 * CAUGHT_UP_PERIOD_MS);
@@ -288,8 +299,9 @@ public final class TopicFollower implements AutoCloseable {
                 : Math.clamp(tombstoneRetentionMs / 10, CAUGHT_UP_PERIOD_MIN_MS, periodMs);
     }
 
-    /// A change waits for a second round, so that a recreated topic halts its mirror before a
-    /// shorter retention can delete the only copy.
+    /// Returns the config changes that a mirror needs, and applies them only if the previous round
+    /// found the same ones. If the source topic was recreated, the mirror then halts before the new
+    /// topic's shorter retention can delete the only copy of the old records.
     private Map<String, Optional<String>> followConfigs(
             String name, TopicMirror mirror, TopicConfigs original, TopicChanges changes) {
         var proposed =
