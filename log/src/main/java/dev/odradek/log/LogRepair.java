@@ -149,8 +149,8 @@ public final class LogRepair {
         long offset = state.startOffset;
         for (; segments.after(index) instanceof Segment next; index++) {
             Segment segment = segments.get(index);
-            // Recovery leaves one byte in place of a lost file.
-            if (disk.exists(segment.logFile()) && disk.sizeBytes(segment.logFile()) > 1) {
+            long fileBytes = disk.exists(segment.logFile()) ? disk.sizeBytes(segment.logFile()) : 0;
+            if (fileBytes > 0 && !Segment.isPlaceholder(fileBytes)) {
                 break;
             }
             offset = segment.sizeBytes() > 0 || segment.isDamaged() ? next.baseOffset() : offset;

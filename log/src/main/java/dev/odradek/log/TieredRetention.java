@@ -151,7 +151,10 @@ final class TieredRetention {
     /// Returns how many of the oldest segments are only the one-byte placeholders of lost files.
     /// They need no repair if remote storage has their records.
     private int lostCount() {
-        return (int) state.segments.all().stream().takeWhile(each -> each.sizeBytes() == 1).count();
+        return (int)
+                state.segments.all().stream()
+                        .takeWhile(each -> Segment.isPlaceholder(each.sizeBytes()))
+                        .count();
     }
 
     /// Deletes one segment, durably before the next. If a crash left a gap between local segments,

@@ -115,6 +115,12 @@ public final class Segment {
         return sizeBytes;
     }
 
+    /// Whether a `.log` file of this size is the placeholder that recovery creates for a lost
+    /// segment. Its single byte is an incomplete batch, so reads fail instead of skipping the gap.
+    public static boolean isPlaceholder(long sizeBytes) {
+        return sizeBytes == 1;
+    }
+
     public Path logFile() {
         return file.paths().log();
     }
