@@ -1,6 +1,8 @@
 package dev.odradek.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.odradek.base.check.BrokenInvariantException;
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.task.LoopGuard;
@@ -13,19 +15,99 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Flushes a log and tracks its recovery point. Files are synced without the log's lock, so appends
-/// continue meanwhile. One flush runs at a time and covers all requests made before it started.
+/// Flushes a log and tracks its recovery point, the offset below which all records are durable.
+/// Files are synced without the log's lock, so appends continue meanwhile. One flush runs at a time
+/// and covers all requests made before it started.
+///
+/// A *background flush* only limits how much data a power failure can lose. A *required flush*, as
+/// `flush.messages` causes, must complete before its records count as committed.
 ///
 /// For the active segment only the records are synced: recovery rebuilds its indexes, because the
 /// segment that contains the checkpointed offset is never trusted. A roll syncs no index, so
 /// [#checkpointOffset] stays inside a segment until a flush has also synced its indexes.
+///
+/// The states change independently of each other:
+///
+/// ```
+/// Status           OPEN -> SYNC_FAILED -> CLOSED, or OPEN -> CLOSED
+/// Origin           Created -> Loaded, at startup
+/// Directory        Unsynced -> Synced, by the first flush
+/// BackgroundFlush  NOT_REQUESTED <-> REQUESTED
+/// RequiredFlush    IDLE <-> IN_FLIGHT
+/// ```
+///
+/// Under the log's lock, `checkpointOffset <= recoveryPoint <= log end offset` and `requiredOffset
+/// <= log end offset`; see [#checkOffsets].
 final class LogFlush {
-    private static final long NO_NAME = -1;
+    // Stands for a base offset where no segment file is known to exist.
+    private static final long NO_SEGMENT = -1;
 
     private static final long RETRY_MS = 100;
+
+    /// Whether the log can still be flushed.
+    private enum Status {
+        OPEN,
+        /// An fsync has failed, so all later flushes fail too. Another fsync would prove nothing,
+        /// because the kernel marks the pages that it could not write as clean.
+        SYNC_FAILED,
+        /// The log is closed. Flushes do nothing, because its directory may belong to another log.
+        CLOSED
+    }
+
+    /// Whether the log may contain data that an earlier broker process wrote.
+    private sealed interface Origin {
+        /// This process has created the log.
+        record Created() implements Origin {}
+
+        /// The log was loaded at startup.
+        ///
+        /// @param endOffset the records below this offset were written by an earlier process
+        record Loaded(long endOffset) implements Origin {}
+    }
+
+    /// The durability of the partition directory and of the file names in it.
+    private sealed interface Directory {
+        /// A power failure may still lose the directory or its `partition.metadata`, without which
+        /// no flushed record is usable.
+        record Unsynced() implements Directory {}
+
+        /// The directory, its `partition.metadata` and their directory entries are durable.
+        ///
+        /// @param newest the base offset of the newest segment whose directory entry is known to be
+        ///   durable, or -1
+        /// @param truncations the log's truncation count when that entry was synced. A truncation
+        ///   may create another file with the same name, whose entry needs another sync
+        record Synced(long newest, int truncations) implements Directory {}
+
+        /// Whether the last flush has synced the directory entry of the segment at `baseOffset`,
+        /// and the log has not been truncated since.
+        default boolean hasSynced(long baseOffset, int currentTruncations) {
+            return this instanceof Synced synced
+                    && synced.newest() == baseOffset
+                    && synced.truncations() == currentTruncations;
+        }
+    }
+
+    /// Whether the scheduler has been notified that the log has unflushed data.
+    private enum BackgroundFlush {
+        /// The next append notifies the scheduler.
+        NOT_REQUESTED,
+        /// The scheduler has been notified, and no flush has started since.
+        REQUESTED
+    }
+
+    /// The state of the task that flushes records which may not be committed before they are
+    /// durable.
+    private enum RequiredFlush {
+        IDLE,
+        /// The task is queued, running or waiting for a retry. It repeats until all records that
+        /// wait for it are durable, or the log is closed or has failed.
+        IN_FLIGHT
+    }
 
     private final PartitionLog log;
     private final LogState state;
@@ -34,44 +116,29 @@ final class LogFlush {
     private final LogScheduler scheduler;
     private final RollMarker rollMarker;
     private final ReentrantLock flushLock = new ReentrantLock();
-    // The log end offset at load time. Records below this offset were written by an earlier
-    // process.
-    private volatile long loadedEndOffset;
-    private volatile boolean fromEarlierProcess;
+
+    // Atomic, because a failed fsync is recorded at once, without waiting for the log's lock.
+    private final AtomicReference<Status> status = new AtomicReference<>(Status.OPEN);
+    private volatile Origin origin = new Origin.Created();
+    private volatile Directory directory;
+
+    @GuardedBy("state.lock")
+    private BackgroundFlush backgroundFlush = BackgroundFlush.NOT_REQUESTED;
+
+    @GuardedBy("state.lock")
+    private RequiredFlush requiredFlush = RequiredFlush.IDLE;
+
     private volatile long recoveryPoint;
     private volatile long checkpointOffset;
-    private volatile long flushedAtMs;
-    private boolean closed;
-    // Whether an fsync has failed. Later fsyncs then prove nothing, because the kernel marks the
-    // pages that it could not write as clean.
-    private volatile boolean failed;
-    // Records below this offset must be durable before they count as committed. Decreases only on
-    // truncation.
+    // Records below this offset must be durable before they count as committed, even after the
+    // required flush has failed. Decreases only on truncation.
     private volatile long requiredOffset;
-
-    // Whether a required flush, which records must wait for before they count as committed, is in
-    // flight.
-    @GuardedBy("state.lock")
-    private boolean requiredFlushInFlight;
-
+    private volatile long flushedAtMs;
     private volatile @Nullable Runnable onRequiredFlush;
-
-    // Whether the scheduler has been notified of unflushed data.
-    @GuardedBy("state.lock")
-    private boolean schedulerNotified;
-
-    // The base offset of the newest segment whose directory entry is durable, and the value of
-    // `state.truncations` when the entry was synced. The count is needed because a truncation may
-    // create another segment with the same name.
-    private volatile long newestDurableName = NO_NAME;
-    private volatile int truncationsAtDurableName;
-    // Whether the partition directory, its `partition.metadata` and their directory entries are
-    // durable. Until then, no other flushed data is usable.
-    private volatile boolean directoryDurable;
     // Set while retention has renamed segments and has not synced the directory yet.
     private volatile boolean hasUnsyncedRemovals;
 
-    // The end position of the log when the last flush started.
+    // The active segment and its size when the last flush started, to estimate the unflushed bytes.
     @GuardedBy("state.lock")
     private long flushStartBaseOffset;
 
@@ -86,14 +153,16 @@ final class LogFlush {
         this.rollMarker = new RollMarker(state);
         this.disk = state.environment.disk();
         this.scheduler = state.environment.scheduler();
-        this.loadedEndOffset = recovered.logEndOffset();
         this.recoveryPoint = recovered.recoveryPoint();
         Segment active = state.end.segment();
         this.checkpointOffset =
                 recoveryPoint < recovered.logEndOffset() || active.isWritten()
                         ? recoveryPoint
                         : heldBack(recoveryPoint, active.baseOffset());
-        this.directoryDurable = recovered.directoryDurable();
+        this.directory =
+                recovered.directoryDurable()
+                        ? new Directory.Synced(NO_SEGMENT, 0)
+                        : new Directory.Unsynced();
         this.flushedAtMs = state.environment.clock().monotonicMs();
         recordFlushStart();
     }
@@ -102,13 +171,15 @@ final class LogFlush {
         return recoveryPoint;
     }
 
-    /// See [PartitionLog#checkpointOffset].
+    /// Returns the offset to write to the recovery point checkpoint. It lags behind the recovery
+    /// point while indexes are unflushed; see [PartitionLog#checkpointOffset].
     long checkpointOffset() {
         return checkpointOffset;
     }
 
-    /// Returns the offset to checkpoint after a flush up to `flushedOffset`. It stays inside the
-    /// active segment, even if the next segment later starts exactly at `flushedOffset`.
+    /// Returns the offset to checkpoint after a flush up to `flushedOffset`. That is one less if
+    /// the active segment has flushed records, so that recovery rebuilds its unflushed indexes even
+    /// if the next segment later starts exactly at `flushedOffset`.
     private static long heldBack(long flushedOffset, long activeBaseOffset) {
         return flushedOffset > activeBaseOffset ? flushedOffset - 1 : flushedOffset;
     }
@@ -120,22 +191,27 @@ final class LogFlush {
 
     /// Whether the records below `offset`, and the indexes of their sealed segments, are durable.
     private boolean isFlushed(long offset) {
-        return directoryDurable
+        return isDirectoryDurable()
                 && offset <= recoveryPoint
                 && Math.min(offset, state.end.segment().baseOffset()) <= checkpointOffset;
     }
 
-    /// Records that the log existed before this process started.
+    private boolean isDirectoryDurable() {
+        return directory instanceof Directory.Synced;
+    }
+
+    /// Records that the log existed before this process started. Must be called before the first
+    /// append.
     void fromEarlierProcess() {
-        fromEarlierProcess = true;
+        origin = new Origin.Loaded(state.end.offset());
     }
 
     /// Whether some unflushed data, either records or `partition.metadata`, was written by an
     /// earlier process.
     boolean hasUnflushedFromEarlierProcess() {
-        return fromEarlierProcess
-                && (recoveryPoint < Math.min(loadedEndOffset, state.end.offset())
-                        || (!directoryDurable && recoveryPoint == 0));
+        return origin instanceof Origin.Loaded loaded
+                && (recoveryPoint < Math.min(loaded.endOffset(), state.end.offset())
+                        || (!isDirectoryDurable() && recoveryPoint == 0));
     }
 
     /// Sets the listener to call, with no lock held, after each required flush succeeds or fails.
@@ -160,8 +236,8 @@ final class LogFlush {
     @SuppressWarnings("GuardedBy") // Checked at run time.
     void appended() {
         state.lock.checkHeld();
-        if (!schedulerNotified) {
-            schedulerNotified = true;
+        if (backgroundFlush == BackgroundFlush.NOT_REQUESTED) {
+            backgroundFlush = BackgroundFlush.REQUESTED;
             scheduler.onUnflushedData(log);
         }
         if (isDue()) {
@@ -174,9 +250,12 @@ final class LogFlush {
     @SuppressWarnings("GuardedBy") // Checked at run time.
     boolean needsBackgroundFlush() {
         state.lock.checkHeld();
-        boolean isCovered = isDone() || (requiredFlushInFlight && awaitsFlush(state.end.offset()));
+        boolean isCovered =
+                isDone()
+                        || (requiredFlush == RequiredFlush.IN_FLIGHT
+                                && awaitsFlush(state.end.offset()));
         if (isCovered) {
-            schedulerNotified = false;
+            backgroundFlush = BackgroundFlush.NOT_REQUESTED;
         }
         return !isCovered;
     }
@@ -201,9 +280,9 @@ final class LogFlush {
         flushStartPosition = state.end.position();
     }
 
-    /// Sets whether segments have been removed without a directory sync, in which case every flush
-    /// syncs the directory. Otherwise a deleted segment that was never flushed could reappear
-    /// corrupt after a crash, and recovery would truncate the newer records.
+    /// Sets whether retention has removed segments and has not synced the directory yet. Meanwhile,
+    /// every flush syncs the directory. Without that, a deleted segment that was never flushed
+    /// could reappear corrupt after a crash, and recovery would truncate the newer records.
     void unsyncedRemovals(boolean exist) {
         hasUnsyncedRemovals = exist;
     }
@@ -231,8 +310,8 @@ final class LogFlush {
     @GuardedBy("state.lock")
     private void requireFlush() {
         requiredOffset = state.end.offset();
-        if (!requiredFlushInFlight) {
-            requiredFlushInFlight = true;
+        if (requiredFlush == RequiredFlush.IDLE) {
+            requiredFlush = RequiredFlush.IN_FLIGHT;
             scheduler.awaitedFlush(0, this::runRequiredFlush);
         }
     }
@@ -248,12 +327,15 @@ final class LogFlush {
             }
             gaveUp = !isRecoverable(e);
             retryMs = RETRY_MS;
+        } catch (LogFailureException _) {
+            // The offsets are out of order. checkOffsets has failed the log and logged the reason.
+            gaveUp = true;
         } finally {
             boolean again;
             state.lock.lock();
             try {
-                again = !gaveUp && !closed && requiredOffset > recoveryPoint;
-                requiredFlushInFlight = again;
+                again = !gaveUp && status.get() != Status.CLOSED && requiredOffset > recoveryPoint;
+                requiredFlush = again ? RequiredFlush.IN_FLIGHT : RequiredFlush.IDLE;
             } finally {
                 state.lock.unlock();
             }
@@ -270,7 +352,7 @@ final class LogFlush {
     private boolean isClosed() {
         state.lock.lock();
         try {
-            return closed;
+            return status.get() == Status.CLOSED;
         } finally {
             state.lock.unlock();
         }
@@ -280,7 +362,7 @@ final class LogFlush {
     /// meanwhile.
     void flushUpTo(long offset) throws IOException {
         if (isFlushed(offset)) {
-            clearSchedulerNotified();
+            clearBackgroundRequest();
             return;
         }
         if (state.lock.isHeldByCurrentThread()) {
@@ -298,7 +380,7 @@ final class LogFlush {
         }
     }
 
-    /// The scope of one flush.
+    /// The records and segments that one flush makes durable.
     ///
     /// @param offset the offset below which everything is flushed
     /// @param dirty the segments to sync
@@ -308,38 +390,57 @@ final class LogFlush {
     record Round(long offset, List<Segment> dirty, long newest, int truncations) {}
 
     private void force(long upTo) throws IOException {
-        Round round = begin(upTo);
+        Round round = beginUnlessFailed(upTo);
         if (round == null) {
             return;
-        }
-        if (failed) {
-            throw new IOException("an earlier flush of this log failed");
         }
         try {
             forceFiles(round);
         } catch (IOException e) {
-            failed |= !isRecoverable(e);
+            onSyncError(e);
             throw e;
         }
         complete(round);
     }
 
-    /// Whether the error implies no loss of records: the partition was deleted, its files could not
-    /// be opened, or there was no space for its leader epochs.
+    private @Nullable Round beginUnlessFailed(long upTo) throws IOException {
+        // The lock keeps a concurrent close from replacing SYNC_FAILED between the two steps.
+        state.lock.lock();
+        try {
+            Round round = begin(upTo);
+            if (status.get() == Status.SYNC_FAILED) {
+                throw new IOException("an earlier flush of this log failed");
+            }
+            return round;
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
+    private void onSyncError(IOException e) {
+        if (!isRecoverable(e)) {
+            status.compareAndSet(Status.OPEN, Status.SYNC_FAILED);
+        }
+    }
+
+    /// Whether a flush that failed with this error has lost no records: the partition was deleted,
+    /// its files could not be opened, or there was no space for its leader epochs.
     private static boolean isRecoverable(IOException e) {
         return DiskFailureKind.of(e) != DiskFailureKind.BROKEN;
     }
 
-    /// Starts a flush.
+    /// Starts a flush of the records below `upTo`, and selects the segments to sync. The caller
+    /// syncs them and then calls [#complete].
     ///
     /// @return null if the log is closed, because the directory may now belong to another log
     @Nullable Round begin(long upTo) {
         state.lock.lock();
         try {
-            schedulerNotified = false;
-            if (closed) {
+            backgroundFlush = BackgroundFlush.NOT_REQUESTED;
+            if (status.get() == Status.CLOSED) {
                 return null;
             }
+            checkOffsets();
             List<Segment> dirty = new ArrayList<>();
             // The log may have been truncated since the flush was requested.
             long offset = Math.min(upTo, state.end.offset());
@@ -352,7 +453,7 @@ final class LogFlush {
             }
             recordFlushStart();
             Segment active = segments.active();
-            long newest = active.file().isCreated() ? active.baseOffset() : NO_NAME;
+            long newest = active.file().isCreated() ? active.baseOffset() : NO_SEGMENT;
             return new Round(offset, dirty, newest, state.truncations);
         } finally {
             state.lock.unlock();
@@ -360,7 +461,7 @@ final class LogFlush {
     }
 
     private void forceFiles(Round round) throws IOException {
-        if (!directoryDurable) {
+        if (!isDirectoryDurable()) {
             PartitionMetadata.force(disk, state.directory, false);
         }
         if (hasUnflushedFromEarlierProcess()) {
@@ -385,13 +486,10 @@ final class LogFlush {
         }
         epochFile.write();
         // The directory entries of new segments must be as durable as their content.
-        if (!directoryDurable
-                || hasUnsyncedRemovals
-                || round.newest() != newestDurableName
-                || round.truncations() != truncationsAtDurableName) {
+        if (hasUnsyncedRemovals || !directory.hasSynced(round.newest(), round.truncations())) {
             disk.syncDirectory(state.directory);
         }
-        if (!directoryDurable) {
+        if (!isDirectoryDurable()) {
             syncParentDirectory();
         }
     }
@@ -410,21 +508,23 @@ final class LogFlush {
         }
     }
 
-    /// Makes the existence of this log durable. The caller holds the log's lock.
+    /// Flushes the log if a power failure could still lose its partition directory. The caller
+    /// holds the log's lock.
     void makeDirectoryDurable() throws IOException {
         state.lock.checkHeld();
-        if (!directoryDurable) {
+        if (!isDirectoryDurable()) {
             force(state.end.offset());
         }
     }
 
-    /// See [RollMarker#beforeSparseAppend].
+    /// Records on disk that the segment at `baseOffset` is about to get an offset gap that is not
+    /// caused by compaction, as in a mirrored log; see [RollMarker#beforeSparseAppend].
     void beforeSparseAppend(long baseOffset) throws IOException {
         rollMarker.beforeSparseAppend(baseOffset);
     }
 
-    /// Makes durable what recovery needs to know of the active segment, before the next one is
-    /// created. The caller holds the log's lock.
+    /// Prepares a segment roll: syncs what recovery needs to notice if a power failure loses the
+    /// active segment, or its end, but keeps the next one. The caller holds the log's lock.
     void beforeRoll(long nextBaseOffset) throws IOException {
         if (!rollMarker.beforeRoll(checkpointOffset)) {
             secureFirstSegment();
@@ -432,9 +532,10 @@ final class LogFlush {
         secureCompactedSegment(nextBaseOffset);
     }
 
-    /// Syncs the name of a log's only segment before a second one is created, unless a flush has
-    /// done so. A file system that reorders directory changes could otherwise keep only the second.
-    /// Recovery would take that for a deletion, and the other replicas could adopt the log start.
+    /// Syncs the directory entry of a log's only segment before a second one is created, unless a
+    /// flush has done so. After a power failure, a file system that reorders directory changes
+    /// could otherwise keep only the second. Recovery would assume that retention had deleted the
+    /// first, and the other replicas could adopt the higher log start offset.
     private void secureFirstSegment() throws IOException {
         if (state.segments.size() == 1) {
             secureActiveName();
@@ -444,17 +545,16 @@ final class LogFlush {
     private void secureActiveName() throws IOException {
         long baseOffset = state.end.segment().baseOffset();
         boolean isDurable =
-                recoveryPoint > baseOffset
-                        || (newestDurableName == baseOffset
-                                && truncationsAtDurableName == state.truncations);
+                recoveryPoint > baseOffset || directory.hasSynced(baseOffset, state.truncations);
         if (!isDurable) {
             LoopGuard.allowingForce(() -> disk.syncDirectory(state.directory));
         }
     }
 
-    /// Syncs the records and the name of a compacted log's active segment before the next one is
-    /// created. A power failure could otherwise leave a gap between them, which recovery would take
-    /// for compaction. It also accepts a gap that is too large for a segment.
+    /// Syncs the records and the directory entry of a compacted log's active segment before the
+    /// next one is created. A power failure could otherwise leave an offset gap between the two,
+    /// which recovery would mistake for compaction. Does the same for any log if the base offsets
+    /// differ by more than a segment can span, because recovery accepts such a gap too.
     private void secureCompactedSegment(long nextBaseOffset) throws IOException {
         boolean isGapAccepted =
                 state.config.compaction().enabled()
@@ -464,22 +564,25 @@ final class LogFlush {
             try {
                 LoopGuard.allowingForce(state.end.segment()::forceRecords);
             } catch (IOException e) {
-                failed |= !isRecoverable(e);
+                onSyncError(e);
                 throw e;
             }
             secureActiveName();
         }
     }
 
-    /// Records that everything in `round` is durable.
+    /// Completes a flush whose files have been synced, and advances the recovery point.
     void complete(Round round) {
         state.lock.lock();
         try {
-            directoryDurable = true;
-            newestDurableName = round.newest();
-            truncationsAtDurableName = round.truncations();
+            if (!directory.hasSynced(round.newest(), round.truncations())) {
+                directory = new Directory.Synced(round.newest(), round.truncations());
+            }
+            // After a truncation, the flushed offsets may belong to other, unflushed records.
             if (round.truncations() == state.truncations) {
-                recoveryPoint = Math.max(recoveryPoint, round.offset());
+                long flushedOffset = Math.max(recoveryPoint, round.offset());
+                checkOrder(flushedOffset);
+                recoveryPoint = flushedOffset;
                 checkpointOffset =
                         Math.max(checkpointOffset, heldBack(round.offset(), round.newest()));
             }
@@ -489,10 +592,39 @@ final class LogFlush {
         }
     }
 
-    private void clearSchedulerNotified() {
+    /// Asserts that no offset claims more durable or pending records than the log has. Otherwise
+    /// later appends would count as flushed, and recovery would skip them. The caller holds the
+    /// log's lock.
+    ///
+    /// @throws LogFailureException if the assertion fails. This log then rejects appends, but its
+    ///   log directory stays online
+    void checkOffsets() {
+        checkOrder(recoveryPoint);
+    }
+
+    private void checkOrder(long flushedOffset) {
+        state.lock.checkHeld();
+        long endOffset = state.end.offset();
+        try {
+            Invariant.check(
+                    checkpointOffset <= flushedOffset,
+                    "the offset to checkpoint is above the recovery point");
+            Invariant.check(
+                    flushedOffset <= endOffset, "the recovery point is above the log end offset");
+            Invariant.check(
+                    requiredOffset <= endOffset, "a flush is required above the log end offset");
+        } catch (BrokenInvariantException e) {
+            throw state.health.failedByBug(
+                    "the check of checkpoint offset %d, recovery point %d, required offset %d and log end offset %d"
+                            .formatted(checkpointOffset, flushedOffset, requiredOffset, endOffset),
+                    e);
+        }
+    }
+
+    private void clearBackgroundRequest() {
         state.lock.lock();
         try {
-            schedulerNotified = false;
+            backgroundFlush = BackgroundFlush.NOT_REQUESTED;
         } finally {
             state.lock.unlock();
         }
@@ -526,7 +658,7 @@ final class LogFlush {
     private void advanceRollMark() throws IOException {
         state.lock.lock();
         try {
-            if (!closed && !state.health.isFrozen()) {
+            if (status.get() != Status.CLOSED && !state.health.isFrozen()) {
                 rollMarker.onFlushed(checkpointOffset);
             }
         } finally {
@@ -562,21 +694,28 @@ final class LogFlush {
 
     /// Disables all further flushes. The caller holds the log's lock.
     void close() {
-        closed = true;
+        status.set(Status.CLOSED);
     }
 
     /// Lowers the tracked offsets after the log was truncated to `offset`.
     void truncateTo(long offset) {
         recoveryPoint = Math.min(recoveryPoint, offset);
         checkpointOffset = Math.min(checkpointOffset, heldBack(offset, 0));
-        loadedEndOffset = Math.min(loadedEndOffset, offset);
+        truncateLoadedRecords(offset);
         requiredOffset = Math.min(requiredOffset, offset);
     }
 
+    /// Resets the tracked offsets after all records were removed and the log restarts at `offset`.
     void restartAt(long offset) {
         recoveryPoint = offset;
         checkpointOffset = offset;
-        loadedEndOffset = Math.min(loadedEndOffset, offset);
+        truncateLoadedRecords(offset);
         requiredOffset = offset;
+    }
+
+    private void truncateLoadedRecords(long offset) {
+        if (origin instanceof Origin.Loaded loaded && offset < loaded.endOffset()) {
+            origin = new Origin.Loaded(offset);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.odradek.log;
 
+import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.ResidentReads;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /// | disk full or out of file descriptors | the call fails; the next may succeed |
 /// | the same, partway through a truncation | this log rejects writes until it is reopened |
 /// | a damaged segment | the call fails; partway through a truncation, as above |
+/// | the flush offsets are out of order, which is a bug | this log rejects writes until it is reopened |
 /// | any other failure, or a failed fsync | the log directory fails, see [DirectoryHealth] |
 ///
 /// Thread-safe.
@@ -175,6 +177,12 @@ final class LogHealth {
         return new LogFailureException(directory, operation, cause);
     }
 
+    /// Handles a failed assertion about the state of this log. The other logs are not affected.
+    LogFailureException failedByBug(String operation, BrokenInvariantException cause) {
+        failLog(operation, cause);
+        return new LogFailureException(directory, operation, cause);
+    }
+
     /// Handles a failed read. A missing file or an invalid index may be caused by a concurrent
     /// change to the log.
     LogFailureException failedToRead(String operation, IOException cause) {
@@ -227,14 +235,14 @@ final class LogHealth {
         return false;
     }
 
-    private void failLog(String operation, IOException cause) {
+    private void failLog(String operation, Exception cause) {
         if (failure == null) {
             failure = operation + " failed: " + text(cause);
             log.error("Log {} rejects appends until the node is restarted: {}", directory, failure);
         }
     }
 
-    private static String text(IOException cause) {
+    private static String text(Exception cause) {
         var text = new StringBuilder(cause.toString());
         for (Throwable suppressed : cause.getSuppressed()) {
             text.append(", then ").append(suppressed);

@@ -238,6 +238,7 @@ final class LogTrimmer {
         forceTruncation(segment);
         state.marks().clear(Mark.TRUNCATING);
         state.updateFirstUnstableOffset();
+        flush.checkOffsets();
         Invariant.check(
                 state.startOffset <= state.highWatermark
                         && state.highWatermark <= state.end.offset(),
@@ -344,5 +345,6 @@ final class LogTrimmer {
         state.end = new End(offset, segment, 0);
         state.truncations++;
         state.updateFirstUnstableOffset();
+        flush.checkOffsets();
     }
 }

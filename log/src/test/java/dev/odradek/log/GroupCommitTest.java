@@ -2,13 +2,17 @@ package dev.odradek.log;
 
 import static dev.odradek.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.log.node.SimulatedNode;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.sim.MetadataOrder;
+import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
+import java.lang.reflect.Field;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -130,6 +134,48 @@ final class GroupCommitTest {
         assertThat(log.failure()).contains("flush failed");
         assertThat(log.committableOffset()).isZero();
         assertThat(flushCallbacks).isEqualTo(1);
+    }
+
+    @Test
+    void offsetsOutOfOrderFailOnlyTheirLog() throws ReflectiveOperationException {
+        PartitionLog other =
+                node.directories.create(
+                        new TopicPartition("other", 0), new Uuid(3, 4), LogConfig.defaults());
+        append(2);
+        field(LogFlush.class, "checkpointOffset").setLong(flush(), 5);
+
+        node.tasks.runDue();
+
+        assertThat(log.failure()).contains("the offset to checkpoint is above the recovery point");
+        assertThat(log.committableOffset()).isZero();
+        assertThat(flushCallbacks).isEqualTo(1);
+        assertThatThrownBy(() -> append(1)).isInstanceOf(LogFailureException.class);
+        other.appendAsLeader(batch().of("a"), 0, AppendOrigin.CLIENT);
+        other.maintenance().flush();
+        assertThat(other.recoveryPoint()).isEqualTo(1);
+    }
+
+    @Test
+    void recoveryPointNeverPassesTheLogEnd() throws ReflectiveOperationException {
+        append(2);
+        LogFlush flush = flush();
+
+        assertThatThrownBy(() -> flush.complete(new LogFlush.Round(3, List.of(), 0, 0)))
+                .isInstanceOf(LogFailureException.class);
+
+        assertThat(log.recoveryPoint()).isZero();
+        assertThat(log.failure()).contains("the recovery point is above the log end offset");
+    }
+
+    private LogFlush flush() throws ReflectiveOperationException {
+        return (LogFlush) field(PartitionLog.class, "flush").get(log);
+    }
+
+    /// Only a bug can put the offsets out of order, so the tests change them by reflection.
+    private static Field field(Class<?> owner, String name) throws NoSuchFieldException {
+        Field field = owner.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 
     @Test

@@ -152,13 +152,14 @@ final class PlantedLogBugs {
                                             "truncateTo",
                                             "truncateTo",
                                             "dev.odradek.log.LogFlush"),
+                                    dropCall("log.LogFlush", "checkOrder", "check"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
                             .foundBy(FLUSHED_RECORDS_KEPT, 46, BUILD),
                     bug(19, "FLUSH_FAILURE_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-10778: the log accepts appends after a failed flush")
                             .plantedBy(
-                                    dropStore("log.LogFlush", "force", "failed"),
+                                    dropCall("log.LogFlush", "force", "onSyncError"),
                                     dropCall("log.LogFlush", "flushRolledSoon", "failed"))
                             .foundBy(LOOKUPS_MATCH, 9729, LONG)
                             .missedByUnitTests(),

@@ -237,7 +237,8 @@ final class PlantedQuorumBugs {
                                             "log.LogTrimmer",
                                             "truncateTo",
                                             "truncateTo",
-                                            "dev.odradek.log.LogFlush"))
+                                            "dev.odradek.log.LogFlush"),
+                                    dropCall("log.LogFlush", "checkOrder", "check"))
                             .foundBy(QuorumChecks.LEADER_COMPLETENESS, 1197, SEARCH)
                             .missedByUnitTests());
 

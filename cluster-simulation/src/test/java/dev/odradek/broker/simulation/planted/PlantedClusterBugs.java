@@ -146,6 +146,7 @@ final class PlantedClusterBugs {
                                     "Redpanda #9711: a truncation keeps the recovery point and the tail of the last segment")
                             .plantedBy(
                                     dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
+                                    dropCall("log.LogFlush", "checkOrder", "check"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
                             .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 173, SEARCH));
 
