@@ -9,6 +9,9 @@ import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.recover.CrashWindow;
 import dev.odradek.log.recover.LeftoverFiles;
 import dev.odradek.log.recover.LogSummary;
+import dev.odradek.log.recover.RecoveryRules;
+import dev.odradek.log.recover.RecoveryRules.EndOffset;
+import dev.odradek.log.recover.RecoveryRules.LastSegment;
 import dev.odradek.log.recover.SegmentInventory;
 import dev.odradek.log.recover.SegmentOverlap;
 import dev.odradek.log.segment.DamagedRange;
@@ -284,13 +287,13 @@ final class LogVerifier {
                         ? summary.logEndOffset()
                         : recorded.flushedOffset();
         long listedEnd = window.inventory().endOffset();
-        if (endOffset < expected) {
+        var last =
+                new LastSegment(
+                        window.trust(), listedEnd >= 0, segments.ceilingKey(listedEnd) != null);
+        if (RecoveryRules.isLoss(new EndOffset(endOffset, expected))) {
             reportMissing(
                     Kind.DAMAGE, endOffset, expected, "the log ends before its flushed records do");
-        } else if (recorded.hasPageCache()
-                && !recorded.isClean()
-                && listedEnd >= 0
-                && segments.ceilingKey(listedEnd) == null) {
+        } else if (RecoveryRules.isLoss(last)) {
             reportMissing(Kind.DAMAGE, endOffset, Long.MAX_VALUE, "the last segment is missing");
         }
     }

@@ -3,6 +3,7 @@ package dev.odradek.log.recover;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
 import dev.odradek.log.index.CorruptIndexException;
+import dev.odradek.log.recover.RecoveryRules.LastSegment;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
@@ -73,17 +74,16 @@ final class LostRecords {
         }
     }
 
-    /// Reports the loss of the newest segments, which the checkpoints may be too old to reveal. The
-    /// check is needed only after a process crash: a clean shutdown leaves exact checkpoints, and
-    /// after a power failure no log counts as complete.
+    /// Logs an error if the inventory shows that the newest segments are missing. The checkpoints
+    /// may be too old to reveal that.
     ///
-    /// @param segments the base offsets of the segments
-    /// @return whether they are lost
+    /// @param segments the base offsets of the existing segments
+    /// @return whether the newest segments are lost
     boolean reportMissingEnd(TreeSet<Long> segments) throws IOException {
         long expected = inventory.endOffset();
-        if (request.trust() != RecoveryRequest.Trust.PAGE_CACHE
-                || expected < 0
-                || segments.ceiling(expected) != null) {
+        var last =
+                new LastSegment(request.trust(), expected >= 0, segments.ceiling(expected) != null);
+        if (!RecoveryRules.isLoss(last)) {
             return false;
         }
         log.error(

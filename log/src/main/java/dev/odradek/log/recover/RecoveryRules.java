@@ -1,5 +1,7 @@
 package dev.odradek.log.recover;
 
+import dev.odradek.log.recover.RecoveryRequest.Trust;
+
 /// Decides what recovery does where the valid batches end before the log does. The first row that
 /// applies decides.
 ///
@@ -17,7 +19,23 @@ package dev.odradek.log.recover;
 /// | | records follow, or the bytes were flushed | cut and save |
 /// | | they may be a torn write, or space that Kafka has preallocated | cut |
 /// | | otherwise | cut and save |
-final class RecoveryRules {
+///
+/// The metadata log has snapshots and no repair, so a second table applies before it is cut:
+///
+/// | evidence | decision |
+/// | --- | --- |
+/// | a snapshot covers the whole segment | drop the segment |
+/// | the bytes were unflushed, and no records follow or the log was open at the crash | cut |
+/// | a snapshot covers the first invalid offset | resume at the snapshot |
+/// | otherwise | report a loss |
+///
+/// A log has lost its newest records, even without invalid bytes, in two cases:
+///
+/// | finding | evidence |
+/// | --- | --- |
+/// | the log ends too early | it is known to have been flushed up to a higher offset |
+/// | the last segment is missing | the [SegmentInventory] lists it, and only the process has crashed |
+public final class RecoveryRules {
     private RecoveryRules() {}
 
     enum Decision {
@@ -67,6 +85,75 @@ final class RecoveryRules {
         RECORDS,
         /// A valid batch whose leader epoch is known, in a log that other replicas can repair.
         REPAIRABLE_RECORDS
+    }
+
+    /// The evidence about the place at which recovery is about to truncate the metadata log.
+    ///
+    /// @param isSegmentInSnapshot whether the latest snapshot covers all offsets of that segment
+    /// @param isOffsetInSnapshot whether the latest snapshot covers the first offset to be removed
+    /// @param wasFlushed whether that offset is known to have been flushed
+    /// @param hasLaterRecords whether a valid batch or a segment with content follows
+    /// @param wasOpen whether the log is known to have been open for appends when the node stopped
+    public record MetadataCut(
+            boolean isSegmentInSnapshot,
+            boolean isOffsetInSnapshot,
+            boolean wasFlushed,
+            boolean hasLaterRecords,
+            boolean wasOpen) {}
+
+    /// The action for invalid bytes or an offset gap in the metadata log.
+    public enum MetadataDecision {
+        /// Truncate the log, because the removed bytes are the remains of an interrupted write.
+        CUT,
+        /// Continue with the next segment, because a snapshot replaces the damaged one.
+        DROP_SEGMENT,
+        /// Continue with the records after the snapshot, which replaces the damaged ones. Report a
+        /// loss instead if the damage hides where those records begin.
+        RESUME_AT_SNAPSHOT,
+        /// Report that the truncation may remove committed records.
+        REPORT_LOSS
+    }
+
+    /// The evidence about whether a log still has its newest records.
+    public sealed interface LogEnd {}
+
+    /// The end offset that a log has, and the one that it must at least have.
+    ///
+    /// @param flushedOffset the offset up to which the log is known to have been flushed
+    public record EndOffset(long endOffset, long flushedOffset) implements LogEnd {}
+
+    /// The evidence about the segment that was active when the [SegmentInventory] was written.
+    ///
+    /// @param trust how the previous process stopped
+    /// @param isListed whether the log has an inventory that names such a segment
+    /// @param exists whether the `.log` file of that segment, or of a later one, exists
+    public record LastSegment(Trust trust, boolean isListed, boolean exists) implements LogEnd {}
+
+    /// Decides whether a truncation of the metadata log is harmless, avoidable or a loss.
+    public static MetadataDecision decide(MetadataCut cut) {
+        if (cut.isSegmentInSnapshot()) {
+            return MetadataDecision.DROP_SEGMENT;
+        }
+        // A power failure can keep a later unflushed batch and lose an earlier one. That explains
+        // valid records after invalid bytes only if the log was open for appends.
+        boolean isDamage = cut.wasFlushed() || (cut.hasLaterRecords() && !cut.wasOpen());
+        if (!isDamage) {
+            return MetadataDecision.CUT;
+        }
+        return cut.isOffsetInSnapshot()
+                ? MetadataDecision.RESUME_AT_SNAPSHOT
+                : MetadataDecision.REPORT_LOSS;
+    }
+
+    /// Whether the evidence proves that a log has lost its newest records.
+    public static boolean isLoss(LogEnd evidence) {
+        return switch (evidence) {
+            case EndOffset end -> end.endOffset() < end.flushedOffset();
+            // This rule is needed only after a process crash: a clean shutdown leaves exact
+            // checkpoints, and after a power failure no log counts as complete.
+            case LastSegment last ->
+                    last.trust() == Trust.PAGE_CACHE && last.isListed() && !last.exists();
+        };
     }
 
     static Decision decide(Evidence evidence) {

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.recover.RecoveryRules.Decision;
+import dev.odradek.log.recover.RecoveryRules.EndOffset;
 import dev.odradek.log.recover.RecoveryRules.Flushed;
 import dev.odradek.log.recover.RecoveryRules.Following;
 import dev.odradek.log.recover.RecoveryRules.Gap;
 import dev.odradek.log.recover.RecoveryRules.InvalidBytes;
+import dev.odradek.log.recover.RecoveryRules.LastSegment;
+import dev.odradek.log.recover.RecoveryRules.MetadataCut;
+import dev.odradek.log.recover.RecoveryRules.MetadataDecision;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +85,49 @@ class RecoveryRulesTest {
                         .isEqualTo(mayBeElsewhere ? Decision.KEEP : Decision.KEEP_AS_DAMAGED);
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, false, false, false",
+        "false, false, true,  false",
+        "false, true,  false, true",
+        "false, true,  true,  false",
+        "true,  false, false, true",
+        "true,  false, true,  true",
+        "true,  true,  false, true",
+        "true,  true,  true,  true"
+    })
+    void metadataDamageIsALossUnlessASnapshotCoversIt(
+            boolean wasFlushed, boolean hasLaterRecords, boolean wasOpen, boolean isDamage) {
+        assertThat(
+                        RecoveryRules.decide(
+                                new MetadataCut(true, true, wasFlushed, hasLaterRecords, wasOpen)))
+                .isEqualTo(MetadataDecision.DROP_SEGMENT);
+        assertThat(
+                        RecoveryRules.decide(
+                                new MetadataCut(false, true, wasFlushed, hasLaterRecords, wasOpen)))
+                .isEqualTo(isDamage ? MetadataDecision.RESUME_AT_SNAPSHOT : MetadataDecision.CUT);
+        assertThat(
+                        RecoveryRules.decide(
+                                new MetadataCut(
+                                        false, false, wasFlushed, hasLaterRecords, wasOpen)))
+                .isEqualTo(isDamage ? MetadataDecision.REPORT_LOSS : MetadataDecision.CUT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9,true", "10,false", "11,false"})
+    void logMustReachItsFlushedOffset(long endOffset, boolean isLoss) {
+        assertThat(RecoveryRules.isLoss(new EndOffset(endOffset, 10))).isEqualTo(isLoss);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLEAN_STOP,false", "PAGE_CACHE,true", "FLUSHED,false"})
+    void listedLastSegmentMustSurviveAProcessCrash(RecoveryRequest.Trust trust, boolean isLoss) {
+        assertThat(RecoveryRules.isLoss(new LastSegment(trust, true, false))).isEqualTo(isLoss);
+        assertThat(RecoveryRules.isLoss(new LastSegment(trust, true, true))).isFalse();
+        assertThat(RecoveryRules.isLoss(new LastSegment(trust, false, false))).isFalse();
+        assertThat(RecoveryRules.isLoss(new LastSegment(trust, false, true))).isFalse();
     }
 
     /// The segment ends at offset 10.

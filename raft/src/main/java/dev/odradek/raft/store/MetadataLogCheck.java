@@ -10,6 +10,9 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.recover.Cut;
 import dev.odradek.log.recover.DamagedFiles;
 import dev.odradek.log.recover.RecoveryCheck;
+import dev.odradek.log.recover.RecoveryRules;
+import dev.odradek.log.recover.RecoveryRules.EndOffset;
+import dev.odradek.log.recover.RecoveryRules.MetadataCut;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.HeaderRules;
 import dev.odradek.log.verify.BatchInspection;
@@ -106,22 +109,25 @@ final class MetadataLogCheck implements RecoveryCheck {
 
     @Override
     public void beforeCut(Cut cut) throws IOException {
-        if (cut.nextBaseOffset() <= snapshotOffset) {
-            throw new ObsoleteDamageException(cut, cut.nextBaseOffset());
+        var evidence =
+                new MetadataCut(
+                        cut.nextBaseOffset() <= snapshotOffset,
+                        cut.offset() < snapshotOffset,
+                        cut.offset() < flushed.offset(),
+                        cut.hasLaterRecords(),
+                        flushed.isOpen());
+        switch (RecoveryRules.decide(evidence)) {
+            case CUT -> {}
+            case DROP_SEGMENT -> throw new ObsoleteDamageException(cut, cut.nextBaseOffset());
+            case RESUME_AT_SNAPSHOT -> {
+                if (positionAfterSnapshot(cut) instanceof Integer position) {
+                    kept.splitOff(cut.file(), position, snapshotOffset);
+                    throw new ObsoleteDamageException(cut, snapshotOffset);
+                }
+                onLoss(cut.file(), describe(cut));
+            }
+            case REPORT_LOSS -> onLoss(cut.file(), describe(cut));
         }
-        // A power failure can keep a later unflushed batch and lose an earlier one. Assume so
-        // only if the mark shows that they were unflushed.
-        boolean isDamage =
-                cut.offset() < flushed.offset() || (cut.hasLaterRecords() && !flushed.isOpen());
-        if (!isDamage) {
-            return;
-        }
-        if (cut.offset() < snapshotOffset
-                && positionAfterSnapshot(cut) instanceof Integer position) {
-            kept.splitOff(cut.file(), position, snapshotOffset);
-            throw new ObsoleteDamageException(cut, snapshotOffset);
-        }
-        onLoss(cut.file(), describe(cut));
     }
 
     /// Returns the position in the damaged segment at which the snapshot ends, or null if damage
@@ -179,7 +185,7 @@ final class MetadataLogCheck implements RecoveryCheck {
     @Override
     public void atEnd(long endOffset) throws IOException {
         long end = Math.max(endOffset, snapshotOffset);
-        if (!hasLoss && end < flushed.offset()) {
+        if (!hasLoss && RecoveryRules.isLoss(new EndOffset(end, flushed.offset()))) {
             onLoss(
                     directory,
                     "the log ends at offset %d, but was flushed up to offset %d, so a segment is missing or was shortened"
