@@ -13,13 +13,11 @@ import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.segment.SegmentRecovery;
-import dev.odradek.log.verify.SegmentExtent;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,7 +44,8 @@ public final class LogRecovery {
     private final RecoveryCheck check;
     private final LostRecords lost;
     private final DamagedFiles damagedFiles;
-    private Trust trust;
+    private final RecoveryPlan plan;
+    private final Trust trust;
     private LogStart start;
 
     private final Disk disk;
@@ -61,16 +60,21 @@ public final class LogRecovery {
     private long truncatedBytes;
 
     private LogRecovery(
-            RecoveryRequest request, @Nullable LogSummary summary, RecoveryCheck check) {
+            RecoveryRequest request,
+            RecoveryCheck check,
+            RecoveryPlan plan,
+            LostRecords lost,
+            RecoveredEpochs epochs) {
         this.check = check;
         this.request = request;
-        this.trust = request.trust();
-        this.start = request.start();
+        this.plan = plan;
+        this.trust = plan.window().trust();
+        this.start = plan.start();
         this.disk = request.handles().disk();
         this.directory = request.directory();
-        this.lost = new LostRecords(request, summary);
+        this.lost = lost;
         this.damagedFiles = new DamagedFiles(disk, directory, request.nowMs());
-        this.epochs = new RecoveredEpochs(request, summary);
+        this.epochs = epochs;
         this.producers = new ProducerStates(disk, directory, request.producers());
     }
 
@@ -78,57 +82,45 @@ public final class LogRecovery {
     public static RecoveredLog open(
             RecoveryRequest request, @Nullable LogSummary summary, RecoveryCheck check)
             throws IOException {
-        return new LogRecovery(request, summary, check).run();
+        var lost = new LostRecords(request, summary);
+        var epochs = new RecoveredEpochs(request, summary);
+        RecoveryPlan plan = RecoveryPlan.prepare(request, lost, epochs);
+        return new LogRecovery(request, check, plan, lost, epochs).run();
     }
 
     /// Returns the empty log of a newly created directory, without reading it.
     public static RecoveredLog fresh(RecoveryRequest request) {
-        var recovery = new LogRecovery(request, null, RecoveryCheck.NONE);
-        Segment empty = recovery.newSegment(0);
+        var producers =
+                new ProducerStates(
+                        request.handles().disk(), request.directory(), request.producers());
+        Segment empty = request.newSegment(0);
         empty.file().createLater();
         return new RecoveredLog(
-                List.of(empty), recovery.producers, LeaderEpochs.EMPTY, 0, 0, 0, 0, 0, false);
+                List.of(empty), producers, LeaderEpochs.EMPTY, 0, 0, 0, 0, 0, false);
     }
 
     private RecoveredLog run() throws IOException {
-        var marks = new Marks(disk, directory);
-        boolean truncating = marks.isSet(Mark.TRUNCATING);
-        if (truncating && trust == Trust.PAGE_CACHE) {
-            trust = Trust.FLUSHED;
-        }
-        var leftovers = new LeftoverFiles(disk, directory, trust);
-        LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
-        start = start.withMark(Mark.LOG_START.offsetIn(files.fileNames()));
-        var window =
-                CrashWindow.of(
-                        trust,
-                        request.recoveryPoint(),
-                        files.fileNames(),
-                        start.recorded(),
-                        lost.readInventory(files));
-        if (lost.reportMissingEnd(files.segments())) {
-            // The size is unknown, so it counts as one byte, like the placeholder of a segment.
+        if (plan.hasLostEnd()) {
+            // The size of the missing segments is unknown. Any positive count reports the loss.
             truncatedBytes++;
         }
-        lost.markMissing(files.segments(), files.orphanOffsets(), window);
-        leftovers.deleteOrphans(files);
-        producers.snapshots().addAll(files.snapshots());
-        epochs.readCheckpoint();
+        producers.snapshots().addAll(plan.files().snapshots());
 
-        boolean scanned = openSegments(files.segments(), window);
+        boolean scanned = plan.scans();
+        openSegments(new ArrayList<>(plan.segments()), plan.window(), plan.scanFromOffset());
         long endOffset = settleEnd();
         long startOffset = start.offset(segments.getFirst().baseOffset(), epochs.ifCheckpointed());
         LeaderEpochs finalEpochs = epochs.finish(segments, startOffset, endOffset);
         finishProducers(startOffset, endOffset, scanned);
-        ReplayMark.load(files.fileNames(), segments);
+        ReplayMark.load(plan.files().fileNames(), segments);
         for (Segment segment : segments.subList(0, segments.size() - 1)) {
             segment.seal();
         }
 
         boolean isDurable = (scanned && makeDurable(endOffset)) || trust == Trust.CLEAN_STOP;
         lost.limitInventory(segments);
-        if (truncating) {
-            marks.clear(Mark.TRUNCATING);
+        if (plan.wasTruncating()) {
+            new Marks(disk, directory).clear(Mark.TRUNCATING);
         }
         return new RecoveredLog(
                 List.copyOf(segments),
@@ -142,32 +134,12 @@ public final class LogRecovery {
                 isDurable);
     }
 
-    /// @return whether the end of the log had to be scanned
-    private boolean openSegments(Collection<Long> baseOffsets, CrashWindow window)
-            throws IOException {
-        var found = new ArrayList<Segment>();
-        baseOffsets.forEach(each -> found.add(newSegment(each)));
-        int firstUntrusted = untrustedFrom(found, window);
-        if (firstUntrusted == found.size() && epochs.current().isEmpty()) {
-            // The last records supply the latest epoch, without which a follower could not find
-            // where its log diverges from the leader's.
-            firstUntrusted = lastWithRecords(found);
-            trust = firstUntrusted == found.size() ? trust : Trust.PAGE_CACHE;
-        }
-        boolean scans = firstUntrusted < found.size();
-        openSegments(
-                found,
-                window.with(trust),
-                scans ? found.get(firstUntrusted).baseOffset() : Long.MAX_VALUE);
-        return scans;
-    }
-
     /// @param untrustedOffset the segment that contains it, and the later ones, are scanned
     private void openSegments(List<Segment> found, CrashWindow window, long untrustedOffset)
             throws IOException {
         var indexer = new SegmentIndexer(request, trust, producers);
         var survey = new CutSurvey(disk, window, check, epochs.scanned(), request.compacted());
-        var outdated = new OutdatedSegments(request, damagedFiles, this::newSegment);
+        var outdated = new OutdatedSegments(request, damagedFiles);
         boolean isCut = false;
         for (int i = 0; i < found.size() && !isCut; i++) {
             Segment segment = found.get(i);
@@ -223,37 +195,6 @@ public final class LogRecovery {
                     recorded);
         }
         return startOver(recorded);
-    }
-
-    private Segment newSegment(long baseOffset) {
-        return new Segment(
-                request.handles(),
-                directory,
-                baseOffset,
-                request.rollJitterMs().getAsLong(),
-                request.nowMs());
-    }
-
-    /// Returns the index of the first segment to scan, or the number of segments if all are
-    /// trusted.
-    private static int untrustedFrom(List<Segment> found, CrashWindow window) {
-        int first = found.size();
-        long nextBaseOffset = SegmentExtent.UNKNOWN_END;
-        while (first > 0 && window.isScanned(nextBaseOffset)) {
-            nextBaseOffset = found.get(--first).baseOffset();
-        }
-        return first;
-    }
-
-    /// Returns the index of the last segment with records, or the number of segments if all are
-    /// empty.
-    private int lastWithRecords(List<Segment> found) throws IOException {
-        for (int i = found.size() - 1; i >= 0; i--) {
-            if (disk.sizeBytes(found.get(i).logFile()) > 0) {
-                return i;
-            }
-        }
-        return found.size();
     }
 
     /// @return why the indexes must be rebuilt, or null
@@ -409,7 +350,7 @@ public final class LogRecovery {
         boolean wasEmpty = segments.isEmpty();
         dropSegments(segments, trust != Trust.FLUSHED);
         segments.clear();
-        Segment empty = newSegment(offset);
+        Segment empty = request.newSegment(offset);
         if (wasEmpty && offset == 0) {
             empty.file().createLater();
         } else {

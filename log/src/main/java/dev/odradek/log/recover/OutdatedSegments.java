@@ -9,16 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sets aside the segments that an earlier one replaces; see [SegmentOverlap]. The log keeps what
 /// Kafka serves to a consumer that reads it from its start.
-///
-/// @param newSegment returns the unopened segment with a base offset
-record OutdatedSegments(
-        RecoveryRequest request, DamagedFiles kept, LongFunction<Segment> newSegment) {
+record OutdatedSegments(RecoveryRequest request, DamagedFiles kept) {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
 
     /// @param hasIndexes whether the indexes of `segment` are open and valid
@@ -75,7 +71,7 @@ record OutdatedSegments(
         if (later.isEmpty() || (position >= 0 && later.getFirst().baseOffset() > fromOffset)) {
             kept.splitOff(
                     outdated, position >= 0 ? position : disk().sizeBytes(outdated), fromOffset);
-            later.addFirst(newSegment.apply(fromOffset));
+            later.addFirst(request.newSegment(fromOffset));
         }
     }
 

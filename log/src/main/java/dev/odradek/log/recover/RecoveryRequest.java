@@ -2,6 +2,7 @@ package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.producer.ProducerSettings;
+import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +31,11 @@ public record RecoveryRequest(
         long nowMs,
         LongSupplier rollJitterMs,
         RepairListener beforeRepair) {
+
+    /// Returns an unopened segment of this log, without accessing its files.
+    Segment newSegment(long baseOffset) {
+        return new Segment(handles, directory, baseOffset, rollJitterMs.getAsLong(), nowMs);
+    }
 
     /// Notified before a change that a crash could leave incomplete.
     @FunctionalInterface

@@ -36,13 +36,7 @@ public final class SummarizedLog {
                 return null;
             }
             for (SegmentSummary each : summaries) {
-                var segment =
-                        new Segment(
-                                request.handles(),
-                                request.directory(),
-                                each.baseOffset(),
-                                request.rollJitterMs().getAsLong(),
-                                request.nowMs());
+                Segment segment = request.newSegment(each.baseOffset());
                 if (!SegmentRecovery.resume(
                         segment, each, segments.size() == summaries.size() - 1)) {
                     return null;
