@@ -6,14 +6,18 @@ import dev.odradek.log.recover.RecoveryRules.MissingSegment;
 import dev.odradek.log.verify.SegmentExtent;
 import java.util.List;
 
-/// The part of a log that the last stop may have left incomplete. Anything that is wrong outside of
-/// it is damage. The methods identify a segment by the base offset of the next one, or
-/// [SegmentExtent#UNKNOWN_END].
+/// The range of segments in which the last crash may have left incomplete writes. Invalid data
+/// outside of this range cannot be explained by the crash, and counts as damage. The methods
+/// identify a segment by the base offset of the next one, or by [SegmentExtent#UNKNOWN_END] if it
+/// is the last.
 ///
+/// @param trust how the previous process stopped
 /// @param recoveryPoint the checkpointed offset below which everything was flushed
-/// @param rolledFrom the offset of the [Mark#ROLLED]
-/// @param sparseUpTo the offset of the [Mark#SPARSE]
-/// @param startOffset the recorded log start offset
+/// @param rolledFrom the offset of the [Mark#ROLLED] file, or -1. Earlier segments are flushed, and
+///   later ones were written without offset gaps between them
+/// @param sparseUpTo the offset of the [Mark#SPARSE] file, or -1. The segments up to this base
+///   offset were written with offset gaps, which are therefore no sign of compaction
+/// @param startOffset the log start offset that is stored on disk
 /// @param inventory the segments that are known to have been flushed
 public record CrashWindow(
         Trust trust,
@@ -22,7 +26,9 @@ public record CrashWindow(
         long sparseUpTo,
         long startOffset,
         SegmentInventory inventory) {
-    /// @param fileNames the files of the partition directory
+    /// Creates the window of a log, taking the offsets of its marker files from their names.
+    ///
+    /// @param fileNames the names of the files in the partition directory
     public static CrashWindow of(
             Trust trust,
             long recoveryPoint,
@@ -38,13 +44,14 @@ public record CrashWindow(
                 inventory);
     }
 
-    /// Whether a segment lies below the log start. It has no records left to lose, and may never
-    /// have been flushed.
+    /// Whether the segment that ends at `nextBaseOffset` lies entirely below the log start offset.
+    /// Such a segment has no records left to lose, and may never have been flushed.
     boolean isDeleted(long nextBaseOffset) {
         return nextBaseOffset <= startOffset;
     }
 
-    /// Whether recovery scans a segment even if its indexes are valid.
+    /// Whether recovery scans the segment that ends at `nextBaseOffset`, even if its indexes are
+    /// valid.
     public boolean isScanned(long nextBaseOffset) {
         return switch (trust) {
             case CLEAN_STOP -> false;
@@ -53,20 +60,22 @@ public record CrashWindow(
         };
     }
 
-    /// Whether a segment may have a torn write. The checkpoint of the recovery point can be behind,
-    /// or lost.
+    /// Whether the crash may have left an incomplete write in the segment that ends at
+    /// `nextBaseOffset`. The checkpointed recovery point can be outdated or lost, so this also
+    /// excludes the segments that other files prove to have been flushed.
     public boolean contains(long nextBaseOffset) {
         return isScanned(nextBaseOffset)
                 && nextBaseOffset > Math.max(rolledFrom, inventory.endOffset());
     }
 
-    /// Whether the next segment is known to have started where this one ended.
+    /// Whether the segment at `nextBaseOffset` is known to have been created at the end offset of
+    /// the previous segment, without an offset gap.
     boolean wasContiguous(long nextBaseOffset) {
         return rolledFrom != Mark.NONE && nextBaseOffset > rolledFrom;
     }
 
-    /// Whether the records of a segment whose `.log` file is missing count as lost; see
-    /// [MissingSegment].
+    /// Whether the records of a segment whose `.log` file is missing count as lost, and not as
+    /// deleted on purpose or never flushed. [MissingSegment] describes the parameters.
     public boolean isLost(
             long baseOffset,
             long nextBaseOffset,

@@ -22,11 +22,13 @@ import java.io.IOException;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// Finds where a log ends: collects the evidence in the segments of its [CrashWindow], in order,
-/// and lets [RecoveryRules] decide. It changes no file, so `odradek-verify.sh` runs it too.
+/// Finds the place at which recovery must truncate a log. It scans the segments that a crash may
+/// have left incomplete, in order, and lets [RecoveryRules] decide about invalid bytes and offset
+/// gaps. It changes no file, so `odradek-verify.sh` runs it too.
 ///
-/// It decides one segment at a time, so that recovery can index the segment in the same pass. The
-/// tool does not run the repairs that precede the survey, such as the completion of a swap.
+/// It decides one segment at a time, so that recovery can index the segment in the same pass.
+/// Unlike recovery, the tool does not clean up the directory first, so it does not complete an
+/// interrupted swap of compacted segments, for example.
 public final class CutSurvey {
     private final Disk disk;
     private final CrashWindow window;
@@ -36,7 +38,10 @@ public final class CutSurvey {
     // The offset after the latest batch.
     private long endOffset;
 
-    /// @param isCompacted whether the config or the cleaner's checkpoint says so
+    /// Creates a survey that compares the batches with the `checkpointed` leader epochs.
+    ///
+    /// @param isCompacted whether the log is compacted, according to its config or the cleaner's
+    ///   checkpoint
     public CutSurvey(
             Disk disk,
             CrashWindow window,
@@ -68,9 +73,12 @@ public final class CutSurvey {
         return window;
     }
 
-    /// Returns a visitor that takes the evidence from a segment before the window.
+    /// Returns a visitor for a flushed segment that is scanned only to rebuild its indexes. The
+    /// visitor never truncates the log. It notes signs of compaction, which can explain offset gaps
+    /// between later segments.
     ///
-    /// @param readsEpochs whether the scan continues from there to the end of the log
+    /// @param readsEpochs whether to collect the leader epochs too, which requires that all later
+    ///   segments are scanned as well
     SegmentVisitor observerOf(long baseOffset, boolean readsEpochs) {
         endOffset = baseOffset;
         return new SegmentVisitor() {
@@ -100,11 +108,12 @@ public final class CutSurvey {
         }
     }
 
-    /// Surveys the next segment.
+    /// Scans a segment, and returns the place in it at which the log must be truncated. Must be
+    /// called for the segments in offset order.
     ///
     /// @param later the base offsets of the following segments
-    /// @param kept receives the batches and the damage that stay in the log
-    /// @return null if the log continues after the segment, or ends with its last byte
+    /// @param kept receives the valid batches and the damaged ranges that stay in the log
+    /// @return null if the whole segment and the following ones may stay
     public @Nullable Cut survey(
             DiskFile file, long baseOffset, Iterable<Long> later, SegmentVisitor kept)
             throws IOException {
@@ -119,12 +128,15 @@ public final class CutSurvey {
         return pass.cut;
     }
 
-    /// Whether a gap does not fit into one segment, so that a follower leaves it between two.
+    /// Whether two base offsets differ by more than the 32-bit relative offsets of a segment can
+    /// span. A follower must roll at such an offset gap, so a gap between these segments is no sign
+    /// of a loss.
     public static boolean isOversizedGap(long baseOffset, long nextBaseOffset) {
         return nextBaseOffset - baseOffset > Integer.MAX_VALUE;
     }
 
-    /// Where the page cache is trusted, a scan reads little more than the headers.
+    /// Returns the number of bytes that a scan reads at a time. It is small after a crash of the
+    /// process alone, because that scan needs little more than the batch headers.
     static int chunkBytes(Trust trust) {
         return trust == Trust.PAGE_CACHE
                 ? BatchFileScan.LOOKUP_CHUNK_BYTES
@@ -169,15 +181,16 @@ public final class CutSurvey {
 
         @Override
         public void onBatch(BatchFileScan scan) throws IOException {
-            // After a clean shutdown, the checkpoint of the epochs outweighs a header.
+            // After a clean shutdown, the leader epoch checkpoint is more reliable than the epoch
+            // in a batch header, which no CRC covers.
             observe(scan, extent.baseOffset(), window.trust() != Trust.CLEAN_STOP);
             kept.onBatch(scan);
         }
 
         @Override
         public void onDamage(DamagedRange range, @Nullable Header next) throws IOException {
-            // A crash of the process alone leaves at most the beginning of a batch, or a failed
-            // append.
+            // A power failure can leave any bytes. A crash of the process alone leaves at most the
+            // beginning of a batch, or the batch of a failed append.
             boolean mayBeTorn =
                     window.trust() == Trust.FLUSHED
                             || range.problem().equals(DamagedRange.INCOMPLETE_BATCH)
@@ -195,8 +208,9 @@ public final class CutSurvey {
             }
         }
 
-        /// A power failure can lose whole batches at the end of one file yet keep a later file,
-        /// whose records then do not continue the log.
+        /// Decides whether an offset gap between this segment and the next truncates the log. A
+        /// power failure can lose whole batches at the end of one file yet keep a later file, whose
+        /// records then do not continue the log.
         void onGap() throws IOException {
             boolean isOversized = isOversizedGap(extent.baseOffset(), nextBaseOffset);
             Decision decision =

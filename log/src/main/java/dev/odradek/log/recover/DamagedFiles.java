@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the bytes that recovery, a follower or an operator removes from a log, unless they are
-/// plainly a torn write. They go to `<segment>.log.<time>.damaged` in the partition directory,
-/// which Kafka ignores and which is deleted only with that directory.
+/// Saves the bytes that recovery, a follower or an operator removes from a log, unless they are
+/// clearly an incomplete last write. They are saved as `<segment>.log.<time>.damaged` in the
+/// partition directory. Kafka ignores such a file, and it is deleted only with that directory.
 public final class DamagedFiles {
     private static final Logger log = LoggerFactory.getLogger(DamagedFiles.class);
 
@@ -28,14 +28,14 @@ public final class DamagedFiles {
         this.nowMs = nowMs;
     }
 
-    /// Durably copies a segment's bytes from `position` on.
+    /// Durably copies a segment's bytes from `position` to its end into a new `.damaged` file.
     void copyTail(Path segment, long position) throws IOException {
         try (DiskFile from = disk.open(segment, Disk.Access.READ)) {
             copy(from, position, from.sizeBytes());
         }
     }
 
-    /// Durably copies the bytes of a segment from `position` up to `until`.
+    /// Durably copies a segment's bytes from `position` up to `until` into a new `.damaged` file.
     public void copy(DiskFile from, long position, long until) throws IOException {
         Path segment = from.path();
         Path copy = unusedName(segment);
@@ -48,8 +48,8 @@ public final class DamagedFiles {
                 copy.getFileName());
     }
 
-    /// Durably creates a segment, without indexes, from the bytes of another from `position` on.
-    /// The caller then [#move]s that one.
+    /// Durably creates a new segment at `baseOffset`, without indexes, from the bytes of `segment`
+    /// from `position` on. The caller then removes the original from the log with [#move].
     public void splitOff(Path segment, long position, long baseOffset) throws IOException {
         Path staged = directory.resolve(SegmentFiles.name(baseOffset, Kind.LOG, Suffix.CLEANED));
         try (DiskFile from = disk.open(segment, Disk.Access.READ)) {
@@ -78,7 +78,8 @@ public final class DamagedFiles {
         }
     }
 
-    /// Renames a whole segment. The caller syncs the directory.
+    /// Removes a segment from the log by renaming its `.log` file to a `.damaged` file. The caller
+    /// syncs the directory.
     public void move(Path segment) throws IOException {
         Path target = unusedName(segment);
         disk.rename(segment, target);

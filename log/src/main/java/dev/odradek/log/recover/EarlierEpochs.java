@@ -13,18 +13,20 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the leader epochs of the records that precede the first known epoch.
+/// Reads from the batch headers the leader epochs of the records that precede the first entry of
+/// the leader epoch checkpoint.
 ///
-/// After DeleteRecords, a flush may write the shortened epochs before the new log start offset is
-/// checkpointed. A crash then brings back records without their epochs, and as the leader, this
-/// replica would not notice a follower that diverges among them. The same applies if the epoch
-/// checkpoint is lost.
+/// After DeleteRecords, a flush may write the shortened epoch checkpoint before the new log start
+/// offset is checkpointed. A crash then brings back records without their epochs. As the leader,
+/// this replica would not notice a follower whose log diverges within those records. The same
+/// applies if the epoch checkpoint is lost.
 final class EarlierEpochs implements BatchVisitor {
 
     private final long untilOffset;
     private final boolean skipsOldFormats;
     private LeaderEpochs found = LeaderEpochs.EMPTY;
-    // The epoch that the previous batch starts, unless the next batch contradicts it.
+    // A new leader epoch that began with the previous batch. No CRC covers the epoch, so it is
+    // discarded if the next batch shows that it is out of order.
     private @Nullable EpochEntry unconfirmed;
     private boolean isDone;
 
@@ -33,7 +35,8 @@ final class EarlierEpochs implements BatchVisitor {
         this.untilOffset = untilOffset;
     }
 
-    /// Returns `known`, extended back to `startOffset` as far as the segments have epochs.
+    /// Returns the `known` leader epochs, preceded by those that the batches from `startOffset` on
+    /// have. Adds none if the log begins with messages in an old format, which have no epochs.
     static LeaderEpochs extend(
             LeaderEpochs known, long startOffset, long endOffset, List<Segment> segments)
             throws IOException {
@@ -45,7 +48,8 @@ final class EarlierEpochs implements BatchVisitor {
         return new EarlierEpochs(knownFrom, false).scan(startOffset, segments).followedBy(known);
     }
 
-    /// Returns the epochs of the batches below `untilOffset`, even after messages in old formats.
+    /// Returns the leader epochs of the batches below `untilOffset`, starting with the segment that
+    /// contains `fromOffset`. Skips messages in old formats, which have no epochs.
     static LeaderEpochs read(long fromOffset, long untilOffset, List<Segment> segments)
             throws IOException {
         return new EarlierEpochs(untilOffset, true).scan(fromOffset, segments);
@@ -79,7 +83,8 @@ final class EarlierEpochs implements BatchVisitor {
     @Override
     public void onBatch(RecordBatchView batch, int position) {
         int epoch = batch.partitionLeaderEpoch();
-        // Old message formats have no epochs, and would be read in vain after every crash.
+        // Stop if the log begins in an old message format. Such messages have no epochs, so they
+        // would be read in vain after every crash.
         isDone =
                 batch.baseOffset() >= untilOffset
                         || (epoch < 0

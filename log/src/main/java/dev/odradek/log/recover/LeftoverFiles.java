@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// | file | meaning | action |
 /// | --- | --- | --- |
-/// | `.deleted` | awaiting deletion, or the patch of a repair | delete it |
-/// | `.cleaned` | cleaning was in progress | delete `.swap` files from its offset on, then it |
+/// | `.deleted` | awaiting deletion, or a temporary file of a segment repair | delete it |
+/// | `.cleaned` | cleaning was in progress | delete the `.swap` files from its offset on, then this file |
 /// | `.swap` | cleaning had finished | delete the segments that it replaces, then rename it |
-/// | index without a segment | a deletion was interrupted, or see [LostRecords] | delete it |
+/// | index without a segment | a deletion was interrupted, or the segment is lost; see [LostRecords] | delete it |
 ///
 /// Each step is made durable before the next one depends on it, so this cleanup can itself be
 /// interrupted at any point. The `.cleaned` files are deleted after the incomplete `.swap` files,
@@ -48,12 +48,13 @@ public final class LeftoverFiles {
         this.directory = directory;
     }
 
-    /// The files that remain after the cleanup.
+    /// The files that remain in a partition directory after interrupted deletions and swaps have
+    /// been cleaned up.
     ///
     /// @param segments the base offsets of the segments
     /// @param snapshots the offsets of the producer state snapshots
-    /// @param orphans the indexes without a segment, for [#deleteOrphans]
-    /// @param fileNames the names of all files, which include the marks
+    /// @param orphans the index files without a `.log` file, for [#deleteOrphans]
+    /// @param fileNames the names of all files, including the empty marker files
     record RemainingFiles(
             TreeSet<Long> segments,
             TreeSet<Long> snapshots,
@@ -120,8 +121,9 @@ public final class LeftoverFiles {
         return collectRemaining(tidy ? fileNames : disk.list(directory));
     }
 
-    /// Deletes the indexes of `.deleted` segments first, because without those files they would
-    /// look like the remains of lost segments.
+    /// Deletes the remaining indexes of segments whose `.log` file was renamed to `.deleted`. This
+    /// must precede the deletion of the `.deleted` files, without which the indexes would look like
+    /// the remains of lost segments.
     private void completeDeletions(List<Name> names, RemainingFiles files) throws IOException {
         boolean deletedAny = false;
         for (Name orphan : files.orphans()) {
@@ -136,13 +138,16 @@ public final class LeftoverFiles {
         }
     }
 
-    /// Whether an interrupted deletion explains that an index has no segment.
+    /// Whether an index file has no `.log` file because the deletion of its segment was
+    /// interrupted, and not because the segment was lost.
     ///
+    /// @param isOldest whether no earlier segment exists
     /// @param names all files of the directory
     public static boolean isBeingDeleted(
             Name index, boolean isOldest, Trust trust, List<Name> names) {
-        // A repair or the cleaner leaves the deleted files of the segment's predecessor. Retention
-        // may still have been deleting the oldest segment at a crash.
+        // If the index also exists as `.deleted`, the deleted files belong to an older version of
+        // the segment, which a repair or the cleaner has replaced. The oldest segment is an
+        // exception after a crash, because retention may still have been deleting it.
         boolean wasReplaced =
                 (!isOldest || trust == Trust.CLEAN_STOP)
                         && names.contains(new Name(index.offset(), index.kind(), Suffix.DELETED));
@@ -151,7 +156,8 @@ public final class LeftoverFiles {
                 && !names.contains(new Name(index.offset(), Kind.LOG, Suffix.SWAP));
     }
 
-    /// Deletes the orphaned indexes that still have no segment.
+    /// Deletes the index files that have no `.log` file. Those of a lost segment stay if recovery
+    /// has meanwhile created a placeholder file for it.
     void deleteOrphans(RemainingFiles files) throws IOException {
         for (Name name : files.orphans()) {
             if (!files.segments().contains(name.offset())) {
@@ -187,11 +193,12 @@ public final class LeftoverFiles {
         return new RemainingFiles(segments, snapshots, orphans, fileNames);
     }
 
-    /// Deletes the segments that the swap file replaces. If that is damaged, their records are kept
-    /// as [DamagedFiles].
+    /// Deletes the segments that a `.swap` file replaces. If the `.swap` file is damaged, their
+    /// `.log` files are renamed to `.damaged` instead; see [DamagedFiles].
     private void deleteReplaced(Name swap) throws IOException {
         List<String> fileNames = disk.list(directory);
-        // No checksum covers a base offset, but a swap never reaches into the active segment.
+        // No checksum covers a base offset, so a damaged one could select too many segments. A
+        // valid `.swap` file never reaches into the active segment, which limits its offsets.
         NavigableSet<Long> later =
                 collectRemaining(fileNames).segments().tailSet(swap.offset(), false);
         long offsetBound = later.isEmpty() ? Long.MAX_VALUE : later.last();

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class LogManifest {
     private static final Logger log = LoggerFactory.getLogger(LogManifest.class);
     private static final String FILE_NAME = ".odradek-manifest";
-    // The last byte is the version.
+    // Identifies a manifest file. The last byte is the format version.
     private static final long MAGIC = 0x4f44524d414e4901L;
     private static final int NO_PRODUCERS = -1;
 
@@ -137,9 +137,11 @@ public final class LogManifest {
         }
     }
 
-    /// Masks or unmasks the stamp of a directory that may have a [SegmentInventory]. A masked stamp
-    /// has a negative size, so releases up to 1.1.0 load that log from its files, and delete the
-    /// inventory. The size -1, which matches no directory, stays as it is.
+    /// Converts the size in a partition directory's stamp (inode, modification time and size) to a
+    /// negative value, or back. It is stored negative for a log that may have a [SegmentInventory].
+    /// Releases up to 1.1.0 do not maintain that file; they then see a changed directory, load the
+    /// log from its files, and delete the inventory. The size -1, which matches no directory, stays
+    /// as it is.
     private static FileStamp toggleMask(FileStamp stamp) {
         return new FileStamp(stamp.inode(), stamp.modifiedNs(), -2 - stamp.sizeBytes());
     }

@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
 /// After a clean shutdown all files are trusted, and only missing or invalid indexes are rebuilt.
 /// After an unclean shutdown, the segment that contains the recovery point and all later segments
 /// are scanned from their first byte. Every CRC is verified; the indexes, producer state and leader
-/// epochs are rebuilt; and the log is truncated at the first invalid byte that may be a torn write;
-/// see [RecoveryRules]. Other damage stays in place for a repair, and reads of it fail; see also
-/// [LostRecords].
+/// epochs are rebuilt; and the log is truncated at the first invalid byte that an interrupted write
+/// may have left; see [RecoveryRules]. Other damage stays in place until it is repaired from
+/// another replica, and reads of it fail; see also [LostRecords].
 ///
 /// If only the process crashed and the kernel kept running, only the last segment is scanned, and
 /// mostly its batch headers, except at the tail; see [Trust#PAGE_CACHE]. The leader epochs are read
@@ -54,7 +54,7 @@ public final class LogRecovery {
     private final List<Segment> segments = new ArrayList<>();
     private final RecoveredEpochs epochs;
     private @Nullable Segment lastScanned;
-    // The end offset of the last segment if that segment was trusted, otherwise -1.
+    // The end offset of the last segment if it was opened without a scan, otherwise -1.
     private long trustedEndOffset = -1;
     private long scannedBytes;
     private long truncatedBytes;
@@ -78,7 +78,9 @@ public final class LogRecovery {
         this.producers = new ProducerStates(disk, directory, request.producers());
     }
 
-    /// @param summary the log at the last clean shutdown, or null
+    /// Recovers the log in the request's directory.
+    ///
+    /// @param summary the state of the log that the last clean shutdown recorded, or null
     public static RecoveredLog open(
             RecoveryRequest request, @Nullable LogSummary summary, RecoveryCheck check)
             throws IOException {
@@ -134,7 +136,10 @@ public final class LogRecovery {
                 isDurable);
     }
 
-    /// @param untrustedOffset the segment that contains it, and the later ones, are scanned
+    /// Opens the segments in offset order, and stops if the log is truncated in one of them.
+    ///
+    /// @param untrustedOffset the segment that contains this offset and all later ones are scanned;
+    ///   `Long.MAX_VALUE` to scan none
     private void openSegments(List<Segment> found, CrashWindow window, long untrustedOffset)
             throws IOException {
         var indexer = new SegmentIndexer(request, trust, producers);
@@ -165,7 +170,9 @@ public final class LogRecovery {
         truncatedBytes += indexer.skippedBytes();
     }
 
-    /// Returns the log end offset, after resolving a conflict with the recorded start offset.
+    /// Returns the log end offset, and resolves the conflict if the stored log start offset is
+    /// higher. If the log cannot have lost its newest records, that start offset is wrong and is
+    /// ignored. Otherwise all segments are removed, and the log restarts there.
     private long settleEnd() throws IOException {
         long endOffset = readEndOffset();
         check.atEnd(endOffset);
@@ -197,7 +204,9 @@ public final class LogRecovery {
         return startOver(recorded);
     }
 
-    /// @return why the indexes must be rebuilt, or null
+    /// Opens and checks the existing indexes of a segment.
+    ///
+    /// @return the reason why the indexes must be rebuilt, or null if they are valid
     private @Nullable String openIndexes(Segment segment, boolean isLast) throws IOException {
         try {
             SegmentRecovery.open(segment);
@@ -233,7 +242,8 @@ public final class LogRecovery {
         }
     }
 
-    /// New batches are appended to the last segment, so no invalid bytes may remain at its end.
+    /// Opens the active segment. It is scanned unless it is trusted and has valid indexes, because
+    /// new batches are appended to it, so no invalid bytes may remain at its end.
     private void openLast(
             SegmentIndexer indexer, CutSurvey survey, Segment segment, boolean isTrusted)
             throws IOException {
@@ -253,10 +263,11 @@ public final class LogRecovery {
                 problem);
     }
 
-    /// Scans a segment, and ends the log at invalid bytes or at a gap after it.
+    /// Scans a segment and rebuilds its indexes. Truncates the log if [RecoveryRules] says so for
+    /// invalid bytes in the segment, or for an offset gap after it.
     ///
     /// @param later the following segments
-    /// @return whether they were removed
+    /// @return whether the log was truncated, which also removes the following segments
     private boolean recover(
             SegmentIndexer indexer, CutSurvey survey, Segment segment, List<Segment> later)
             throws IOException {
@@ -280,9 +291,11 @@ public final class LogRecovery {
         return cut != null;
     }
 
-    /// Rebuilds the indexes of a flushed, closed segment around any damage.
+    /// Rebuilds the indexes of a flushed, closed segment. Damaged bytes are skipped and stay in the
+    /// file; the log is never truncated here.
     ///
-    /// @param readsEpochs whether the scan continues from there to the end of the log
+    /// @param readsEpochs whether to collect the leader epochs too, which requires that all later
+    ///   segments are scanned as well
     private void rebuild(
             SegmentIndexer indexer,
             CutSurvey survey,
@@ -292,10 +305,11 @@ public final class LogRecovery {
             throws IOException {
         lost.markIfShortened(segment, nextBaseOffset, survey.window());
         boolean hasAbortIndex = lost.hasAbortIndex(segment);
-        // The snapshot after the segment also covers the batches that the damage has destroyed.
+        // Protect the producer snapshots from the end of this segment on, which the scan would
+        // delete. They also reflect the batches that damage has made unreadable.
         List<Long> laterSnapshots = producers.snapshots().setAsideFrom(nextBaseOffset);
-        // If the next segments were lost with their snapshots, the last of them needs the later
-        // ones.
+        // If the following segments were lost together with their producer snapshots, protect the
+        // snapshots after the loss, which the last lost segment needs.
         List<Long> afterLoss = producers.snapshots().setAsideFrom(lost.skipLost(nextBaseOffset));
         startScan(segment);
         producers.snapshots().addAll(afterLoss);
@@ -362,7 +376,9 @@ public final class LogRecovery {
         return offset;
     }
 
-    /// @param keepsRecords whether the batches are kept as [DamagedFiles]
+    /// Deletes segments and their indexes, but not their producer snapshots.
+    ///
+    /// @param keepsRecords whether non-empty `.log` files are renamed to `.damaged` instead
     private void dropSegments(List<Segment> dropped, boolean keepsRecords) throws IOException {
         for (Segment segment : dropped) {
             log.info(
@@ -386,7 +402,8 @@ public final class LogRecovery {
 
     private void finishProducers(long startOffset, long endOffset, boolean scanned)
             throws IOException {
-        // A scan deletes snapshots, and leaves the state at the end of its segment.
+        // If a segment was scanned, missing snapshots prove nothing: a scan deletes snapshots, and
+        // leaves the producer state as of the end of that segment.
         boolean hadSnapshots = !producers.snapshots().isEmpty() || lost.hadSnapshots();
         if (trust == Trust.CLEAN_STOP && !hadSnapshots && lastScanned == null) {
             // A clean shutdown leaves a snapshot unless there was no producer state.
@@ -402,9 +419,10 @@ public final class LogRecovery {
         producers.logStartOffset(startOffset);
     }
 
-    /// Syncs what a scan has found or changed.
+    /// Syncs the unflushed records that recovery has kept, or the truncation that it has made.
+    /// After a crash of the process alone, unflushed records are left to the next flush.
     ///
-    /// @return whether the whole directory is durable now
+    /// @return whether the whole partition directory is durable now
     private boolean makeDurable(long endOffset) throws IOException {
         if (request.recoveryPoint() >= endOffset) {
             // A truncation may have been interrupted. Make it durable, so that neither the removed
@@ -426,6 +444,10 @@ public final class LogRecovery {
         void on(Segment segment) throws IOException;
     }
 
+    /// Syncs a segment with `force`. If an earlier writeback may have failed, or this one fails,
+    /// writes the unflushed data again and syncs that, because the kernel does not retry such
+    /// pages.
+    ///
     /// @param offset the first offset that may not be durable
     private void force(Segment segment, long offset, Force force) throws IOException {
         if (!request.mayHideFailedWrites()) {

@@ -5,33 +5,38 @@ import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import org.jspecify.annotations.Nullable;
 
-/// Determines the start offset of a log that is being opened. One that is too high would delete the
-/// records before it on all replicas. One that is behind loses nothing: the leader, or the expiry
-/// of remote segments, advances it again.
+/// Determines the log start offset of a log that is being opened. An offset that is too high would
+/// delete the records before it on all replicas. An offset that is too low loses nothing: the
+/// leader, or the expiry of remote segments, advances it again.
 ///
-/// | log | start offset, unless its [Mark#LOG_START] is higher |
+/// | log | log start offset, unless `marked` is higher |
 /// | --- | --- |
-/// | not tiered | the stored offset, but at least that of the first segment |
-/// | tiered, and in the checkpoint | the stored offset |
-/// | tiered, with its leader epochs | that of the first epoch, but at most that of the first segment |
-/// | tiered, with neither | 0, until the leader or the remote log metadata shows a later one |
+/// | not tiered | `stored`, but at least the base offset of the first segment |
+/// | tiered, and listed in `log-start-offset-checkpoint` | `stored` |
+/// | tiered, not listed, with a leader epoch checkpoint | the start of the first epoch, but at most the base offset of the first segment |
+/// | tiered, with neither checkpoint | 0, until the leader or the remote log metadata shows a later one |
 ///
-/// The checkpoint omits a log that was not tiered when it was written. Kafka then assumes offset 0,
-/// but leader epochs are cut only at the log start offset, so they reach back at least that far.
-/// Source: Kafka 4.4.0 LogLoader.
+/// `log-start-offset-checkpoint` omits a log that was not tiered when it was written. Kafka then
+/// assumes offset 0, but leader epochs are removed only below the log start offset, so they reach
+/// back at least that far. Source: Kafka 4.4.0 LogLoader.
 ///
-/// @param isListed whether the checkpoint lists the log, or the manifest shows remote records
-/// @param stored from the checkpoint and the manifest, or 0
-/// @param marked [Mark#NONE] if the log has no mark
+/// @param isListed whether that checkpoint lists the log, or the [LogManifest] of the last clean
+///   shutdown shows remote records
+/// @param stored the log start offset from that checkpoint and the manifest, or 0
+/// @param marked the offset of the [Mark#LOG_START] file, which replaces the checkpoint while the
+///   disk is full, or [Mark#NONE]
 public record LogStart(boolean isTiered, boolean isListed, long stored, long marked) {
-    /// For a log without checkpoints and remote records.
+    /// Starts the log at its first segment. For a log that has neither checkpoints nor remote
+    /// records.
     public static final LogStart FIRST_SEGMENT = new LogStart(false, false, 0, Mark.NONE);
 
-    /// Prefers the manifest, which has a checksum, to a checkpoint that is lost or would delete
-    /// more.
+    /// Combines the log start offset from the checkpoint with the one that the last clean shutdown
+    /// recorded in the [LogManifest]. The manifest has a checksum, so it is preferred if the
+    /// checkpoint is lost or has a higher offset.
     ///
-    /// @param checkpointed null if the checkpoint does not list the log
-    /// @param summary the log at the last clean shutdown, or null
+    /// @param checkpointed the offset in `log-start-offset-checkpoint`, or null if that does not
+    ///   list the log
+    /// @param summary the log's entry in the manifest, or null
     public static LogStart of(
             boolean isTiered, @Nullable Long checkpointed, @Nullable LogSummary summary) {
         long stored = 0;
@@ -42,11 +47,12 @@ public record LogStart(boolean isTiered, boolean isListed, long stored, long mar
                             : Math.min(checkpointed, summary.logStartOffset());
         } else if (summary != null
                 && summary.logStartOffset() != summary.segments().getFirst().baseOffset()) {
-            // As in Kafka, a log that started with its first segment serves older ones that are put
-            // back.
+            // Use the manifest's offset only if it differs from the first segment's. Otherwise it
+            // would hide older segments that an operator has restored, which Kafka serves.
             stored = summary.logStartOffset();
         }
-        // The leader epochs may have been rebuilt from the local segments alone.
+        // If the manifest shows remote records, its offset is preferred to the leader epochs, which
+        // may have been rebuilt from the local segments alone.
         boolean hadRemoteRecords =
                 summary != null
                         && summary.logStartOffset() < summary.segments().getFirst().baseOffset();
@@ -58,21 +64,27 @@ public record LogStart(boolean isTiered, boolean isListed, long stored, long mar
         return new LogStart(isTiered, isListed, stored, offset);
     }
 
-    /// Returns the offset below which the records are known to be deleted.
+    /// Returns the highest log start offset that is stored on disk. The records below it are known
+    /// to be deleted.
     long recorded() {
         return Math.max(stored, marked);
     }
 
-    /// Discards the [#recorded] offset if it must be wrong. Only a log that has lost its tail can
-    /// end below its start.
+    /// Returns a copy without the stored log start offset if that is above the log end offset
+    /// although the log is complete. The offset must then be wrong, because only a log that has
+    /// lost its newest records can end below its start.
+    ///
+    /// @param hasItsTail whether the log is known to still have its newest records
     LogStart checkedAgainst(long endOffset, boolean hasItsTail) {
         return hasItsTail && recorded() > endOffset
                 ? new LogStart(isTiered, isListed, 0, Mark.NONE)
                 : this;
     }
 
-    /// @param firstBaseOffset that of the first local segment
-    /// @param epochs null if their checkpoint is lost
+    /// Returns the log start offset to use; the class comment lists the cases.
+    ///
+    /// @param firstBaseOffset the base offset of the first local segment
+    /// @param epochs the leader epochs, or null if their checkpoint is lost
     long offset(long firstBaseOffset, @Nullable LeaderEpochs epochs) {
         long offset;
         if (!isTiered) {
@@ -90,12 +102,14 @@ public record LogStart(boolean isTiered, boolean isListed, long stored, long mar
         return Math.max(offset, marked);
     }
 
-    /// Whether the checkpoint alone determines the offset, however many local segments exist.
+    /// Whether the log start offset is taken from its checkpoint alone, regardless of the local
+    /// segments. This applies to a tiered log that the checkpoint lists.
     boolean isFromCheckpoint() {
         return isTiered && isListed;
     }
 
-    /// Whether the leader epochs determine the offset.
+    /// Whether the log start offset is derived from the first leader epoch. This applies to a
+    /// tiered log that has no checkpointed start offset.
     boolean isFromEpochs() {
         return isTiered && !isListed;
     }

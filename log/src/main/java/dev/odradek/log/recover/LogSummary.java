@@ -8,13 +8,14 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a cleanly closed log.
+/// The state of a cleanly closed log, which the [LogManifest] stores so that the next startup need
+/// not open the log's files.
 ///
-/// @param directory the stamp of the partition directory, which changes whenever a file is created,
-///   deleted or renamed
+/// @param directory the inode, modification time and size of the partition directory, which change
+///   whenever a file is created, deleted or renamed
 /// @param producers the producer state in snapshot format, or null if it must be read from the
 ///   snapshot at the log end offset
-/// @param snapshots the offsets of the snapshot files
+/// @param snapshots the offsets of the producer snapshot files
 /// @param segments at least one, in ascending order of base offset
 public record LogSummary(
         TopicPartition partition,

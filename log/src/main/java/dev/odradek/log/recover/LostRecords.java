@@ -26,28 +26,31 @@ import org.slf4j.LoggerFactory;
 
 /// Finds closed segments that have disappeared or were shortened.
 ///
-/// A gap in the offsets proves nothing, because any replica may once have been compacted. The
-/// evidence is the [SegmentInventory], the manifest of a clean shutdown, or an index that has
-/// outlived its batches.
+/// A gap in the offsets proves nothing, because any replica may once have been compacted. A loss is
+/// proved by the list of flushed segments ([SegmentInventory]), by the summary that a clean
+/// shutdown wrote ([LogManifest]), or by an index whose batches no longer exist.
 ///
-/// Recovery replaces all three, so the loss is recorded in the segment itself: it gets one more
-/// byte, and thus ends within a batch. Reads then fail there instead of skipping the gap, and a
-/// lost first segment does not advance the log start offset, which the other replicas would adopt.
-/// Kafka ignores an incomplete last batch.
+/// Recovery overwrites all three, so the loss is recorded in the `.log` file itself: one byte is
+/// appended, so that the file ends with an incomplete batch. A missing file is created with only
+/// that byte, as a *placeholder*. Reads then fail there instead of skipping the gap, and a lost
+/// first segment does not advance the log start offset, which the other replicas would adopt. Kafka
+/// ignores an incomplete last batch.
 final class LostRecords {
     private static final Logger log = LoggerFactory.getLogger(LostRecords.class);
 
     private final RecoveryRequest request;
     private final Disk disk;
     private final Map<Long, SegmentSummary> summaries = new HashMap<>();
-    // By the base offset of each new placeholder, that of the next segment that is not lost.
+    // Maps the base offset of each segment that this recovery has found missing to the base offset
+    // of the next segment that still exists.
     private final Map<Long, Long> lostUntil = new HashMap<>();
     private final @Nullable LogSummary atShutdown;
     private SegmentInventory stored = SegmentInventory.EMPTY;
-    // Empty if the stored one describes other files.
+    // The segment inventory that recovery relies on. It is empty if the file on disk does not match
+    // the log's segments, as after an operator has replaced them.
     private SegmentInventory inventory = SegmentInventory.EMPTY;
 
-    /// @param summary the log at the last clean shutdown, or null
+    /// @param summary the state of the log that the last clean shutdown recorded, or null
     LostRecords(RecoveryRequest request, @Nullable LogSummary summary) {
         this.request = request;
         this.disk = request.handles().disk();
@@ -57,7 +60,10 @@ final class LostRecords {
         }
     }
 
-    /// Reads the inventory, which the other methods use from then on.
+    /// Reads the file that lists the log's flushed segments. The other methods compare the segments
+    /// with it, so this must be called first.
+    ///
+    /// @return an empty inventory if the file is missing, is corrupt or describes other segments
     SegmentInventory readInventory(LeftoverFiles.RemainingFiles files) throws IOException {
         if (files.fileNames().contains(SegmentFiles.INVENTORY)) {
             stored = SegmentInventory.read(disk, request.directory());
@@ -66,7 +72,8 @@ final class LostRecords {
         return inventory;
     }
 
-    /// Removes from the inventory what the recovered log lacks, before its offsets are used again.
+    /// Updates the inventory file so that it lists no segment or byte that the recovered log lacks.
+    /// This must happen before new records reuse those offsets.
     void limitInventory(List<Segment> recovered) throws IOException {
         SegmentInventory limited = inventory.limitedTo(recovered);
         if (!limited.equals(stored)) {
@@ -74,8 +81,8 @@ final class LostRecords {
         }
     }
 
-    /// Logs an error if the inventory shows that the newest segments are missing. The checkpoints
-    /// may be too old to reveal that.
+    /// Logs an error if the newest segments are missing although the [SegmentInventory] lists them.
+    /// The checkpoints may be too old to reveal that loss.
     ///
     /// @param segments the base offsets of the existing segments
     /// @return whether the newest segments are lost
@@ -98,10 +105,12 @@ final class LostRecords {
         return atShutdown != null && !atShutdown.snapshots().isEmpty();
     }
 
-    /// Creates a placeholder for each lost segment.
+    /// Creates a one-byte `.log` file in place of each lost segment, so that reads of its offsets
+    /// fail instead of skipping them.
     ///
-    /// @param segments the base offsets of the segments; receives those of the placeholders
-    /// @param orphans the base offsets of indexes whose segment was not visibly being deleted
+    /// @param segments the base offsets of the existing segments; those of the new files are added
+    /// @param orphans the base offsets of indexes that have no `.log` file, and no sign of an
+    ///   interrupted deletion
     void markMissing(TreeSet<Long> segments, Set<Long> orphans, CrashWindow window)
             throws IOException {
         var candidates = new TreeSet<>(orphans);
@@ -116,7 +125,9 @@ final class LostRecords {
                 continue;
             }
 
-            // Local retention unlists a segment before it leaves the records to remote storage.
+            // The records are not lost if the previous segment covers them, or if they may be in
+            // remote storage. Local retention removes a segment from the inventory before it
+            // deletes the file, so that does not apply to a segment that is still listed.
             boolean mayBeElsewhere =
                     previous == null
                             ? request.start().isFromCheckpoint() && !inventory.expects(baseOffset)
@@ -128,7 +139,8 @@ final class LostRecords {
                     orphans.contains(baseOffset),
                     mayBeElsewhere)) {
                 mark(baseOffset, baseOffset, next);
-                // Retention falls back on this time.
+                // The placeholder has no record timestamps, so retention uses its modification
+                // time.
                 disk.lastModifiedMs(file(baseOffset), disk.lastModifiedMs(file(next)));
                 segments.add(baseOffset);
                 lostUntil.put(baseOffset, skipLost(next));
@@ -136,13 +148,15 @@ final class LostRecords {
         }
     }
 
-    /// Returns the base offset of the first segment from `baseOffset` on that [#markMissing] has
-    /// not created.
+    /// Skips lost segments: returns `baseOffset`, or the base offset of the next existing segment
+    /// if [#markMissing] has found the segment at `baseOffset` missing.
     long skipLost(long baseOffset) {
         return lostUntil.getOrDefault(baseOffset, baseOffset);
     }
 
-    /// @param known the results of earlier calls, each of which has read a whole segment
+    /// Returns the offset after the last readable batch of a segment.
+    ///
+    /// @param known caches the results by base offset, because each call reads a whole segment
     private long endOffset(long baseOffset, Map<Long, Long> known) throws IOException {
         Long endOffset = known.get(baseOffset);
         if (endOffset == null) {
@@ -167,9 +181,10 @@ final class LostRecords {
         }
     }
 
-    /// Compares an opened segment with its summary and the inventory.
+    /// Compares the sizes of an opened segment and its indexes with those that were recorded at the
+    /// last clean shutdown and in the [SegmentInventory].
     ///
-    /// @throws CorruptIndexException if its indexes must be rebuilt
+    /// @throws CorruptIndexException if the indexes must be rebuilt
     void checkIndexes(Segment segment) throws CorruptIndexException {
         SegmentSummary summary = summaries.get(segment.baseOffset());
         if (summary != null
@@ -191,8 +206,8 @@ final class LostRecords {
         return inventory.entry(segment.baseOffset()).abortedTransactions();
     }
 
-    /// Returns an offset that no batch of a segment can reach. No neighbor reveals a wrong base
-    /// offset in the last batch of a log.
+    /// Returns an exclusive upper bound for the offsets in a segment. It reveals a damaged base
+    /// offset in the last batch of a log, which neither a CRC nor a following batch can do.
     long offsetBound(Segment segment) throws IOException {
         boolean isUnchangedEnd =
                 atShutdown != null
@@ -203,8 +218,9 @@ final class LostRecords {
                 : SegmentExtent.offsetBound(segment.baseOffset());
     }
 
-    /// Whether a segment's transaction index can be taken for complete. A segment without aborted
-    /// transactions has no such file, so only the manifest or its other indexes vouch for that.
+    /// Whether a segment's transaction index can be assumed to list all its aborted transactions. A
+    /// segment without any has no such file, so a missing file is accepted only if the last clean
+    /// shutdown recorded none, or, without that record, if the time index still exists.
     boolean hasAbortIndex(Segment segment) throws IOException {
         SegmentSummary summary = summaries.get(segment.baseOffset());
         int entries = SegmentRecovery.readOldAborted(segment).size();
@@ -218,13 +234,16 @@ final class LostRecords {
                                 && disk.exists(segment.timeIndex().file()));
     }
 
-    /// An operator may restore a `.log` file alone.
+    /// Whether the `.log` file has grown since the last clean shutdown while its offset index has
+    /// not, as when an operator restores the `.log` file alone.
     private static boolean hasOutgrownIndexes(Segment segment, SegmentSummary summary) {
         return segment.sizeBytes() > Math.max(0, summary.log().sizeBytes())
                 && segment.offsetIndex().count() <= summary.offsetEntries();
     }
 
-    /// Records the loss of a closed segment's last batches, before its indexes are rebuilt.
+    /// Appends one byte to a closed segment that has lost whole batches at its end, so that reads
+    /// of their offsets fail. Must be called before the indexes are rebuilt, because the old ones
+    /// may be the only evidence of the loss.
     void markIfShortened(Segment segment, long nextBaseOffset, CrashWindow window)
             throws IOException {
         if (window.isDeleted(nextBaseOffset)
@@ -266,6 +285,9 @@ final class LostRecords {
         disk.syncDirectory(request.directory());
     }
 
+    /// The result of reading all batch headers of a `.log` file.
+    ///
+    /// @param endOffset the offset after the last readable batch
     /// @param isComplete whether the file ends with a whole batch
     private record Content(long endOffset, boolean isComplete) {}
 

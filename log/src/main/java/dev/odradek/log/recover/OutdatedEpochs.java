@@ -13,7 +13,8 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Detects and corrects a leader epoch checkpoint from an earlier time, as from a backup.
+/// Detects and corrects a leader epoch checkpoint that is older than the log, as after that file
+/// was restored from a backup.
 ///
 /// Two logs that have the same epoch at an offset are equal up to there. So a checkpoint that was
 /// once correct, and that agrees with one batch, is correct for all earlier batches. The check
@@ -28,17 +29,19 @@ record OutdatedEpochs(LeaderEpochs checkpoint, List<Segment> segments) {
         }
     }
 
-    /// Whether the batches just below `offset` contradict the checkpoint.
+    /// Whether the last batch below `offset` has a different leader epoch than the checkpoint gives
+    /// it.
     ///
-    /// @param isOneEnough false to require two batches, because no CRC covers the epoch of one
+    /// @param isOneEnough false to require that the batch before it differs too. No CRC covers the
+    ///   epoch in a batch header, so a single difference may be damage
     boolean isOutdatedBelow(long offset, boolean isOneEnough) throws IOException {
         return lastBelow(offset) instanceof Batch last
                 && last.contradicts(checkpoint)
                 && (isOneEnough || isOutdatedBelow(last.baseOffset(), true));
     }
 
-    /// Whether `other` agrees with the batches at the end of each of its epochs and the
-    /// checkpoint's.
+    /// Whether the log's batches confirm the leader epochs `other`. Checks the last batch of the
+    /// log, and the last batch before each epoch change in `other` or in the checkpoint.
     boolean confirms(LeaderEpochs other, long endOffset) throws IOException {
         for (LeaderEpochs epochs : List.of(other, checkpoint)) {
             for (EpochEntry entry : epochs.entries()) {
@@ -51,9 +54,10 @@ record OutdatedEpochs(LeaderEpochs checkpoint, List<Segment> segments) {
         return lastBelow(endOffset) instanceof Batch last && !last.contradicts(other);
     }
 
-    /// Returns the epochs of the records below `untilOffset`. Reads the batch headers after the
-    /// last segment that agrees with the checkpoint. If no local batch does, the epochs of remote
-    /// records are unknown, and are left out.
+    /// Rebuilds the leader epochs of the records below `untilOffset`. Keeps the checkpoint's
+    /// entries up to the last segment that agrees with them, and reads the later epochs from the
+    /// batch headers. If no local batch agrees, the epochs of remote records are unknown, and are
+    /// left out.
     LeaderEpochs rebuild(long startOffset, long untilOffset) throws IOException {
         long fromOffset = startOffset;
         LeaderEpochs confirmed = LeaderEpochs.EMPTY;
@@ -74,8 +78,8 @@ record OutdatedEpochs(LeaderEpochs checkpoint, List<Segment> segments) {
         return confirmed.followedBy(read);
     }
 
-    /// Returns the last batch that ends below `offset`, or null if there is none or damage hides
-    /// it.
+    /// Returns the last batch that ends below `offset`, or null if there is none or damage makes it
+    /// unreadable.
     private @Nullable Batch lastBelow(long offset) throws IOException {
         try {
             for (Segment segment : segments.reversed()) {
@@ -88,7 +92,8 @@ record OutdatedEpochs(LeaderEpochs checkpoint, List<Segment> segments) {
             }
             return null;
         } catch (DamagedSegmentException | CorruptIndexException _) {
-            // Reads and the scrub report the damage, which must not fail the startup.
+            // Damage must not fail the startup. Fetches and the background verification report it
+            // later.
             return null;
         }
     }

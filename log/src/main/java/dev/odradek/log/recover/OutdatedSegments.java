@@ -12,13 +12,19 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sets aside the segments that an earlier one replaces; see [SegmentOverlap]. The log keeps what
-/// Kafka serves to a consumer that reads it from its start.
+/// Removes segments from a log if an earlier segment covers their offsets, as in a directory that
+/// was copied while the cleaner merged them; see [SegmentOverlap]. They are renamed to `.damaged`.
+/// The remaining records are those that Kafka would serve to a consumer that reads the log from its
+/// start.
 record OutdatedSegments(RecoveryRequest request, DamagedFiles kept) {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
 
+    /// Renames the segments whose offsets `segment` also covers to `.damaged`, and deletes their
+    /// indexes.
+    ///
     /// @param hasIndexes whether the indexes of `segment` are open and valid
-    /// @param later the following segments, at least one; modified, but never emptied
+    /// @param later the following segments, at least one. The renamed ones are removed from this
+    ///   list, which never ends up empty
     void setAsideAfter(Segment segment, boolean hasIndexes, List<Segment> later)
             throws IOException {
         long nextBaseOffset = later.getFirst().baseOffset();
@@ -54,8 +60,9 @@ record OutdatedSegments(RecoveryRequest request, DamagedFiles kept) {
         disk().syncDirectory(request.directory());
     }
 
-    /// The indexes reveal most overlaps at no cost. The batches after their last entry are read
-    /// only in a compacted log that may have been copied.
+    /// Whether a batch after the segment's last index entry reaches into the next segment. The
+    /// indexes reveal most overlaps at no cost, so these batches are read only if the indexes are
+    /// invalid, or if the log is compacted and may have been copied since the last process stopped.
     private boolean hasUnindexedOverlap(Segment segment, boolean hasIndexes, long nextBaseOffset)
             throws IOException {
         if (hasIndexes && (!request.compacted() || request.trust() == Trust.PAGE_CACHE)) {
@@ -65,7 +72,8 @@ record OutdatedSegments(RecoveryRequest request, DamagedFiles kept) {
         return SegmentOverlap.positionOf(disk(), segment.logFile(), from, nextBaseOffset) >= 0;
     }
 
-    /// Keeps the batches of an outdated segment that no other segment has.
+    /// Copies the batches of an outdated segment from `fromOffset` on into a new segment, if no
+    /// other segment has them or no later segment would remain.
     private void keepRest(Path outdated, long fromOffset, List<Segment> later) throws IOException {
         int position = SegmentOverlap.positionOf(disk(), outdated, 0, fromOffset);
         if (later.isEmpty() || (position >= 0 && later.getFirst().baseOffset() > fromOffset)) {

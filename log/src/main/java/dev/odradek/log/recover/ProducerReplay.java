@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Rebuilds the producer state up to an offset by replaying the log. Verifies every CRC, because a
-/// wrong producer field can open a transaction that never ends. Reports a damaged range, sets the
-/// [ReplayMark], and continues.
+/// wrong producer field can open a transaction that never ends. A damaged range is reported and
+/// skipped, and a [ReplayMark] on its segment records that the state is incomplete.
 public final class ProducerReplay {
 
     private final ProducerStates producers;
@@ -38,7 +38,8 @@ public final class ProducerReplay {
         this.onAborted = onAborted;
     }
 
-    /// Reports damage that a replay into `producers` is about to skip.
+    /// Reports damaged batches that a replay is about to skip, and marks their segment, so that the
+    /// producer state is rebuilt after the segment is repaired.
     static void skip(DamagedSegmentException damage, ProducerStates producers) throws IOException {
         damage.report();
         (producers.hasOpenTransactions() ? ReplayMark.TRANSACTIONS : ReplayMark.PRODUCERS)

@@ -30,7 +30,7 @@ final class RecoveredEpochs {
     private LeaderEpochs epochsOnDisk = LeaderEpochs.EMPTY;
     private boolean hasEpochFile;
 
-    /// @param summary the log at the last clean shutdown, or null
+    /// @param summary the state of the log that the last clean shutdown recorded, or null
     RecoveredEpochs(RecoveryRequest request, @Nullable LogSummary summary) {
         this.summary = summary;
         this.request = request;
@@ -59,18 +59,23 @@ final class RecoveredEpochs {
         scanned = new ScannedEpochs(epochsOnDisk, request.recoveryPoint());
     }
 
-    /// Returns the [#current] epochs, or null if their checkpoint is lost.
+    /// Returns the leader epochs as recovered so far, or null if their checkpoint file is missing
+    /// or unusable.
     @Nullable LeaderEpochs ifCheckpointed() {
         return hasEpochFile ? current() : null;
     }
 
-    /// Returns the visitor for a scan that continues to the end of the log. For an earlier segment,
-    /// the checkpoint outweighs a header, and [EarlierEpochs] stands in for a lost checkpoint.
+    /// Returns the visitor that corrects the leader epochs from scanned batches. Use it only for a
+    /// scan that continues to the end of the log. For an isolated earlier segment, the checkpoint
+    /// is more reliable than a batch header, and [EarlierEpochs] reads the epochs if the checkpoint
+    /// is lost.
     ScannedEpochs scanned() {
         return scanned;
     }
 
-    /// Reads the leader epochs of a trusted segment's batches from the recovery point on.
+    /// Reads the leader epochs from the batch headers after the recovery point, in a segment that
+    /// needs no scan otherwise. Only a flush writes the epoch checkpoint, so it may lack these
+    /// epochs.
     void readUnflushed(Segment segment, long nextBaseOffset) throws IOException {
         new BatchInspection(SegmentExtent.of(segment, nextBaseOffset), scanned)
                 .from((int) segment.positionOf(request.recoveryPoint()), request.recoveryPoint())
@@ -81,7 +86,8 @@ final class RecoveredEpochs {
         scanned = new ScannedEpochs(LeaderEpochs.EMPTY, request.recoveryPoint());
     }
 
-    /// Limits the epochs to the recovered log, and writes the checkpoint if they have changed.
+    /// Returns the final leader epochs, limited to the offsets of the recovered log, and writes
+    /// their checkpoint if they have changed.
     LeaderEpochs finish(List<Segment> segments, long startOffset, long endOffset)
             throws IOException {
         LeaderEpochs epochs = current().truncateFromEnd(endOffset);
@@ -103,8 +109,9 @@ final class RecoveredEpochs {
             epochs = EarlierEpochs.extend(epochs, startOffset, endOffset, segments);
         }
         epochs = epochs.truncateFromStart(startOffset);
-        // Until the log start offset is checkpointed, the next recovery would take it from the
-        // file.
+        // Do not write a checkpoint that lacks the epochs of remote records. Until the log start
+        // offset is checkpointed, the next recovery would derive it from the first epoch in that
+        // file, and would thus drop the remote records.
         boolean wouldRaiseStart =
                 request.start().isFromEpochs()
                         && !hasEpochFile
@@ -115,9 +122,10 @@ final class RecoveredEpochs {
         return epochs;
     }
 
-    /// Checks the part of the checkpoint that the scan has not covered; see [OutdatedEpochs].
+    /// Checks whether the leader epoch checkpoint is older than the log, in the offsets that
+    /// recovery has not scanned; see [OutdatedEpochs].
     ///
-    /// @return the epochs of the whole log, or null if the [#current] ones are correct
+    /// @return the corrected epochs of the whole log, or null if the [#current] ones are correct
     private @Nullable LeaderEpochs correctIfOutdated(
             List<Segment> segments, long startOffset, long endOffset) throws IOException {
         if (epochsOnDisk.isEmpty() || startOffset >= endOffset) {
@@ -126,7 +134,8 @@ final class RecoveredEpochs {
         LeaderEpochs known = current().truncateFromEnd(endOffset);
         var outdated = new OutdatedEpochs(epochsOnDisk, segments);
         if (summary != null && summary.logEndOffset() == endOffset) {
-            // The manifest has a checksum, so it also reveals wrong entries before the last.
+            // The clean shutdown's manifest has a checksummed copy of the epochs. Unlike a check of
+            // the last batch, it also reveals wrong entries before the last one.
             LeaderEpochs atShutdown = summary.epochs().truncateFromEnd(endOffset);
             long from = Math.max(startOffset, summary.logStartOffset());
             if (atShutdown.divergence(known, from) < endOffset
@@ -136,7 +145,8 @@ final class RecoveredEpochs {
             }
         }
         if (!(scanned.first() instanceof EpochEntry first)) {
-            // After a crash, the last batch outweighs the checkpoint, as it does in a scan.
+            // After a crash, one batch with a different epoch overrules the checkpoint, as it does
+            // in a scan. After a clean shutdown, two are needed.
             return outdated.isOutdatedBelow(endOffset, request.trust() != Trust.CLEAN_STOP)
                     ? outdated.rebuild(startOffset, endOffset)
                     : null;

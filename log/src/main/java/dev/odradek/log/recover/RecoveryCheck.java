@@ -4,12 +4,13 @@ import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Rules that the owner of a log adds to its recovery. An exception ends the recovery before any
-/// record is removed.
+/// Additional checks and options for the recovery of one kind of log, such as the metadata log. A
+/// method that throws aborts the recovery before any record is removed.
 public interface RecoveryCheck {
     RecoveryCheck NONE = new RecoveryCheck() {};
 
-    /// For a log whose damage is repaired from other replicas.
+    /// Keeps damaged batches in the log instead of truncating it. For a log that can be repaired
+    /// from other replicas.
     RecoveryCheck REPAIRABLE =
             new RecoveryCheck() {
                 @Override
@@ -18,7 +19,8 @@ public interface RecoveryCheck {
                 }
             };
 
-    /// Whether damage between valid batches stays in the log, instead of ending it.
+    /// Whether recovery leaves damaged bytes between valid batches in the log, instead of
+    /// truncating the log there.
     default boolean keepsDamage() {
         return false;
     }
@@ -35,8 +37,11 @@ public interface RecoveryCheck {
         return null;
     }
 
+    /// Called before recovery truncates the log at `cut`. Throw to prevent the truncation.
     default void beforeCut(Cut cut) throws IOException {}
 
+    /// Called after all segments have been opened, to check where the log ends.
+    ///
     /// @param endOffset the offset after the last valid batch, or -1 if the log has no segment
     default void atEnd(long endOffset) throws IOException {}
 }

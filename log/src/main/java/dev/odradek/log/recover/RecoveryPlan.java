@@ -30,13 +30,14 @@ record RecoveryPlan(
         boolean wasTruncating,
         boolean hasLostEnd) {
 
-    /// Completes or rolls back interrupted file operations, creates placeholders for lost segments,
-    /// and reads the leader epoch checkpoint into `epochs`.
+    /// Prepares the recovery of a log: completes or rolls back interrupted file operations, creates
+    /// placeholder files for lost segments, and reads the leader epoch checkpoint into `epochs`.
     ///
-    /// The trust is that of the request, with two exceptions. A process crash during a truncation
-    /// counts as a power failure; see [Mark#TRUNCATING]. A log without leader epochs that needs no
-    /// scan otherwise is scanned from its last records on, as after a process crash. They supply
-    /// the latest epoch, without which a follower could not find where it diverges from the leader.
+    /// The files are trusted as far as the request says, with two exceptions. A process crash
+    /// during a truncation counts as a power failure; see [Mark#TRUNCATING]. And if a log needs no
+    /// scan but has no leader epochs, its last non-empty segment is scanned as after a process
+    /// crash. That supplies the latest epoch, without which a follower could not find where its log
+    /// diverges from the leader's.
     static RecoveryPlan prepare(RecoveryRequest request, LostRecords lost, RecoveredEpochs epochs)
             throws IOException {
         Disk disk = request.handles().disk();

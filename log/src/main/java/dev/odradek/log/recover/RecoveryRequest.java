@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 
 /// The parameters for opening a log.
 ///
+/// @param start the stored values from which the log start offset is determined
 /// @param recoveryPoint the checkpointed offset below which everything was flushed, or 0
 /// @param trust how much of the files can be trusted without validation
 /// @param mayHideFailedWrites whether the page cache may hold data after the recovery point whose
@@ -37,19 +38,21 @@ public record RecoveryRequest(
         return new Segment(handles, directory, baseOffset, rollJitterMs.getAsLong(), nowMs);
     }
 
-    /// Notified before a change that a crash could leave incomplete.
+    /// A listener that is notified before recovery changes files in a way that another crash could
+    /// leave incomplete, such as rebuilding an index.
     @FunctionalInterface
     public interface RepairListener {
         void onRepair() throws IOException;
     }
 
-    /// How the previous process left the directory.
+    /// How the previous broker process stopped, which determines how much of its files recovery can
+    /// use without validation.
     public enum Trust {
         /// A clean shutdown. All files are trusted.
         CLEAN_STOP,
-        /// The process crashed, but the page cache still has everything that it wrote. Only the
-        /// tail of the last segment is suspect, and its newest index entries were lost with the
-        /// heap.
+        /// The process crashed, but the page cache still has everything that it wrote. Only the end
+        /// of the last segment may be incomplete, and that segment's newest index entries, which
+        /// were buffered in memory, are lost.
         PAGE_CACHE,
         /// The machine may have crashed. Only flushed data is trusted.
         FLUSHED

@@ -2,8 +2,10 @@ package dev.odradek.log.recover;
 
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 
-/// Decides what recovery does where the valid batches end before the log does. The first row that
-/// applies decides.
+/// Decides what recovery does about invalid bytes, offset gaps and missing segments. To *cut* is to
+/// truncate the log, and to *save* is to copy the removed bytes to `.damaged` files. Data that is
+/// *kept as damaged* stays in the log until it is repaired from another replica. A *torn write* is
+/// one that a crash has left incomplete. The first row that applies decides.
 ///
 /// | finding | evidence | decision |
 /// | --- | --- | --- |
@@ -12,15 +14,15 @@ import dev.odradek.log.recover.RecoveryRequest.Trust;
 /// | a missing `.log` file | its records may be elsewhere | keep |
 /// | | the [SegmentInventory] lists it | keep as damaged |
 /// | | a crash explains it | keep |
-/// | | it was the oldest, and its indexes are gone too, as when an operator frees a disk | keep |
+/// | | it was the oldest, and its indexes are missing too, as when an operator frees disk space | keep |
 /// | | otherwise | keep as damaged |
-/// | invalid bytes outside the [CrashWindow], in a closed segment | | keep as damaged |
+/// | invalid bytes in a closed segment that no crash can have torn; see [CrashWindow] | | keep as damaged |
 /// | other invalid bytes | they are no torn write, and a repair is possible | keep as damaged |
 /// | | records follow, or the bytes were flushed | cut and save |
 /// | | they may be a torn write, or space that Kafka has preallocated | cut |
 /// | | otherwise | cut and save |
 ///
-/// The metadata log has snapshots and no repair, so a second table applies before it is cut:
+/// The metadata log is not repaired, but has snapshots, so a second table applies before it is cut:
 ///
 /// | evidence | decision |
 /// | --- | --- |
@@ -40,22 +42,28 @@ public final class RecoveryRules {
 
     enum Decision {
         KEEP,
-        /// The bytes stay in the log, and reads of their offsets fail until a repair.
+        /// The damaged range stays in the log, and reads of its offsets fail until it is repaired
+        /// from another replica.
         KEEP_AS_DAMAGED,
-        /// The log ends here.
+        /// The log is truncated here, and the removed bytes are discarded.
         CUT,
-        /// The log ends here, and the rest is kept as [DamagedFiles].
+        /// The log is truncated here, and the removed bytes are saved as `.damaged` files.
         CUT_AND_SAVE
     }
 
     sealed interface Evidence {}
 
-    /// @param wasContiguous whether the next segment is known to have started where this one ended
-    /// @param mayBeCompacted whether there is any sign that the log was compacted since
+    /// An offset gap between the last batch of a segment and the base offset of the next segment.
+    ///
+    /// @param wasContiguous whether the next segment is known to have been created without a gap
+    /// @param mayBeCompacted whether there is any sign that the log was compacted since then
     record Gap(boolean wasContiguous, boolean mayBeCompacted) implements Evidence {}
 
-    /// @param isListed whether the [SegmentInventory] lists it
-    /// @param hasIndexes whether indexes remain, and not only an entry in the manifest
+    /// A segment that once had records, but whose `.log` file is missing.
+    ///
+    /// @param isListed whether the [SegmentInventory] lists it as flushed
+    /// @param isOldest whether no earlier segment exists
+    /// @param hasIndexes whether its index files remain, and not only a record that it existed
     /// @param mayBeUnsynced whether a crash may have interrupted its creation or deletion
     /// @param mayBeElsewhere whether an earlier segment or remote storage may have its records
     record MissingSegment(
@@ -66,13 +74,17 @@ public final class RecoveryRules {
             boolean mayBeElsewhere)
             implements Evidence {}
 
-    /// @param mayBeTorn whether this kind of crash can leave such bytes in unflushed records
-    /// @param mayBePreallocated whether they are longer than any damage that a scan can cross
+    /// A range of a segment that holds no valid batch.
+    ///
+    /// @param mayBeTorn whether the last crash can have left such bytes by interrupting a write
+    /// @param mayBePreallocated whether the rest of the file is longer than any damage that a scan
+    ///   can skip, which suggests space that Kafka has preallocated
     record InvalidBytes(
             Flushed flushed, Following following, boolean mayBeTorn, boolean mayBePreallocated)
             implements Evidence {}
 
-    /// The part of the affected offsets that is known to have been flushed.
+    /// How many of the offsets in a range of invalid bytes are known to have been flushed: none, at
+    /// least the first, or all.
     enum Flushed {
         NONE,
         FIRST,
@@ -83,7 +95,8 @@ public final class RecoveryRules {
     enum Following {
         NOTHING,
         RECORDS,
-        /// A valid batch whose leader epoch is known, in a log that other replicas can repair.
+        /// A valid batch follows, its leader epoch matches the known epochs, and other replicas can
+        /// repair this log.
         REPAIRABLE_RECORDS
     }
 
@@ -122,7 +135,8 @@ public final class RecoveryRules {
     /// @param flushedOffset the offset up to which the log is known to have been flushed
     public record EndOffset(long endOffset, long flushedOffset) implements LogEnd {}
 
-    /// The evidence about the segment that was active when the [SegmentInventory] was written.
+    /// The evidence about whether a log's newest segment is missing. The [SegmentInventory], a file
+    /// that lists the flushed segments, also names the segment after them, which must exist.
     ///
     /// @param trust how the previous process stopped
     /// @param isListed whether the log has an inventory that names such a segment
@@ -149,8 +163,9 @@ public final class RecoveryRules {
     public static boolean isLoss(LogEnd evidence) {
         return switch (evidence) {
             case EndOffset end -> end.endOffset() < end.flushedOffset();
-            // This rule is needed only after a process crash: a clean shutdown leaves exact
-            // checkpoints, and after a power failure no log counts as complete.
+            // A missing last segment is reported only after a process crash. A clean shutdown
+            // leaves exact checkpoints, which reveal the loss, and after a power failure no log
+            // counts as complete.
             case LastSegment last ->
                     last.trust() == Trust.PAGE_CACHE && last.isListed() && !last.exists();
         };

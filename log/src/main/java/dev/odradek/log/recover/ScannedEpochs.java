@@ -10,8 +10,9 @@ import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Corrects the checkpointed leader epochs with the batches of a scan that reaches the end of the
-/// log.
+/// Corrects the leader epochs from the checkpoint with the epochs in the batch headers that
+/// recovery scans. The scan must continue to the end of the log, because a correction drops all
+/// later epochs.
 final class ScannedEpochs implements SegmentVisitor {
     private final long recoveryPoint;
     private LeaderEpochs epochs;
@@ -26,7 +27,8 @@ final class ScannedEpochs implements SegmentVisitor {
         return epochs;
     }
 
-    /// Returns the epoch and offset of the first batch that was compared, or null.
+    /// Returns the leader epoch and offset of the first scanned batch that was compared with the
+    /// checkpoint, or null if there was none.
     @Nullable EpochEntry first() {
         return first;
     }
@@ -41,13 +43,15 @@ final class ScannedEpochs implements SegmentVisitor {
         RecordBatchView batch = scan.batch();
         int epoch = batch.partitionLeaderEpoch();
         if (epoch >= 0 && !precedesKnownEpochs(batch.lastOffset()) && !hasDamagedEpoch(scan)) {
-            // A batch may begin before the log start. Taking that for a conflict would drop the
-            // later epochs whose records were all compacted.
+            // A batch may begin before the log start offset, where the checkpoint has no epoch.
+            // Treating that as a conflict would drop the later epochs whose records were all
+            // removed by compaction.
             long firstOffset = Math.max(batch.baseOffset(), knownFrom());
             if (first == null) {
                 first = new EpochEntry(epoch, firstOffset);
             }
-            // An epoch of truncated records may start inside the batch that replaced them.
+            // Check the batch's last offset too. The checkpoint may still have an epoch of
+            // truncated records that starts inside the batch that replaced them.
             epochs = epochs.confirm(epoch, firstOffset).confirm(epoch, batch.lastOffset());
         }
     }
@@ -57,8 +61,9 @@ final class ScannedEpochs implements SegmentVisitor {
                 || epochs.epochForOffset(header.baseOffset()) == header.leaderEpoch();
     }
 
-    /// The checkpoint omits the epochs of deleted records, so their batches cannot contradict it.
-    /// [EarlierEpochs] reads those that turn out not to be deleted.
+    /// Whether `offset` is below the first known leader epoch. The checkpoint omits the epochs of
+    /// deleted records, so a batch there cannot contradict it. If those records turn out not to be
+    /// deleted, [EarlierEpochs] reads their epochs later.
     private boolean precedesKnownEpochs(long offset) {
         return offset < knownFrom();
     }
@@ -69,8 +74,10 @@ final class ScannedEpochs implements SegmentVisitor {
                 : Long.MIN_VALUE;
     }
 
-    /// Whether the epoch of the current batch is out of order, while the checkpoint agrees with the
-    /// next batch. It must not replace the entries that the scrub needs to find and repair it.
+    /// Whether the leader epoch in the current batch's header is damaged: the batch was flushed,
+    /// its epoch is out of order, and the checkpoint agrees with the next batch. Such an epoch must
+    /// not replace the checkpoint's entries, which the background verification needs to find and
+    /// repair the batch.
     private boolean hasDamagedEpoch(BatchFileScan scan) throws IOException {
         long offset = scan.batch().baseOffset();
         int epoch = scan.batch().partitionLeaderEpoch();

@@ -42,15 +42,16 @@ final class SegmentIndexer {
         this.producers = producers;
     }
 
-    /// Returns the size of the damage that has stayed in the segments.
+    /// Returns the total number of damaged bytes that were skipped and left in the segments.
     long skippedBytes() {
         return skippedBytes;
     }
 
-    /// Indexes a segment at which the log may end.
+    /// Rebuilds the indexes of a segment that a crash may have left incomplete, up to the place at
+    /// which the log must be truncated.
     ///
-    /// @param offsetBound an offset that no batch of the segment can reach
-    /// @return see [CutSurvey#survey]
+    /// @param offsetBound an exclusive upper bound for the offsets in the segment
+    /// @return that place, or null if no truncation is needed; see [CutSurvey#survey]
     @Nullable Cut indexUntilCut(
             Segment segment, long offsetBound, CutSurvey survey, List<Segment> later)
             throws IOException {
@@ -70,11 +71,12 @@ final class SegmentIndexer {
         }
     }
 
-    /// Indexes a flushed, closed segment around any damage.
+    /// Rebuilds the indexes of a flushed, closed segment. Damaged bytes are skipped and stay in the
+    /// file.
     ///
-    /// @param observer also receives the batches and the damage
-    /// @param isCovered whether other files have the producer state and the aborts that damage at
-    ///   the current position hides
+    /// @param observer also receives the valid batches and the damaged ranges
+    /// @param isCovered whether a later producer snapshot and the old transaction index make up for
+    ///   the batches that are unreadable at the current position
     void indexAroundDamage(
             Segment segment,
             long nextBaseOffset,
@@ -100,7 +102,8 @@ final class SegmentIndexer {
         private final long offsetBound;
         private final SegmentVisitor observer;
         private final BooleanSupplier isCovered;
-        // Null until damage is found.
+        // The entries of the segment's transaction index from before the rebuild. They are read
+        // when the first damage is found, and are null until then.
         private @Nullable List<AbortedTransaction> oldAborted;
 
         Indexing(
@@ -116,8 +119,10 @@ final class SegmentIndexer {
             this.isCovered = isCovered;
         }
 
-        /// Never trusts a header that would change the state of a producer in a way that damage
-        /// could too.
+        /// Whether the CRC check of a batch can be skipped. That requires a crash of the process
+        /// alone, and a batch that is not near the end of the file. The batch must also have no
+        /// producer or continue its producer's sequence, because any other change of the producer
+        /// state could come from a damaged header.
         @Override
         public boolean trusts(RecordBatchView header, int position) {
             return trust == Trust.PAGE_CACHE
@@ -159,7 +164,8 @@ final class SegmentIndexer {
             SegmentRecovery.skipDamage(segment, range.untilPosition());
         }
 
-        /// Invalid bytes after the last offset, such as preallocated space, hide nothing.
+        /// Stops the scan once it has reached the segment's last possible offset. Invalid bytes
+        /// after that, such as preallocated space, cannot contain records.
         @Override
         public boolean isDone() {
             return producers.endOffset() >= offsetBound;

@@ -16,19 +16,21 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The closed, flushed segments of a log. It lets [LostRecords] tell a lost segment from a gap that
-/// compaction or a mirror has left, however the broker stopped. Immutable.
+/// A file in the partition directory that lists the log's closed, flushed segments. It lets
+/// [LostRecords] distinguish a lost segment from an offset gap that compaction or mirroring has
+/// left, after any kind of shutdown or crash. Immutable.
 ///
-/// The file may lag behind the log, but never lists more than the log has: an entry is lowered
-/// durably before its segment is removed or shortened. Brokers that do not maintain the file delete
-/// it; see [SegmentFiles#INVENTORY].
+/// The file may lag behind the log, but never lists more than the log has: an entry is durably
+/// reduced or removed before its segment is shortened or deleted. Brokers that do not maintain the
+/// file delete it; see [SegmentFiles#INVENTORY].
 ///
 /// ```
 /// version int8 | entries | crc uint32, CRC32C of all preceding bytes
 /// entry: base offset int64 | size int32 | aborted transactions int32
 /// ```
 ///
-/// @param entries by base offset. The last one is empty, and stands for the following segment
+/// @param entries the segments by base offset. The last entry has size 0, and only records the base
+///   offset of the segment that follows the flushed ones
 public record SegmentInventory(NavigableMap<Long, Entry> entries) {
     public static final SegmentInventory EMPTY =
             new SegmentInventory(Collections.emptyNavigableMap());
@@ -38,7 +40,8 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
     private static final int ENTRY_BYTES = Long.BYTES + 2 * Integer.BYTES;
     private static final int FRAME_BYTES = Byte.BYTES + Integer.BYTES;
 
-    /// Lower bounds for the content of a segment.
+    /// The minimum file size and number of aborted transactions that a listed segment must have. A
+    /// segment with less has lost data.
     public record Entry(int sizeBytes, int abortedTransactions) {
         private static final Entry NONE = new Entry(0, 0);
 
@@ -53,8 +56,11 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         }
     }
 
+    /// Returns the inventory that lists the closed, flushed ones among `segments`.
+    ///
     /// @param segments consecutive segments; the last counts as active
-    /// @param flushedOffset the segments that end at or before it are durable, with their indexes
+    /// @param flushedOffset the segments that end at or before this offset are durable, with their
+    ///   indexes
     public static SegmentInventory of(List<Segment> segments, long flushedOffset) {
         var entries = new TreeMap<Long, Entry>();
         for (int i = 1; i < segments.size() && segments.get(i).baseOffset() <= flushedOffset; i++) {
@@ -69,17 +75,19 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         return entries.isEmpty() ? -1 : entries.lastKey();
     }
 
-    /// Returns an empty entry if the segment is not listed.
+    /// Returns the entry of the segment at `baseOffset`, or an entry of size 0 if it is not listed.
     public Entry entry(long baseOffset) {
         return entries.getOrDefault(baseOffset, Entry.NONE);
     }
 
-    /// Whether a segment is listed, and has records.
+    /// Whether the segment at `baseOffset` is listed with a size above 0, so that its `.log` file
+    /// must exist.
     public boolean expects(long baseOffset) {
         return entry(baseOffset).sizeBytes() > 0;
     }
 
-    /// Returns the part of this inventory that also holds for a log of `segments`.
+    /// Returns this inventory reduced to a log that consists of `segments`: without entries outside
+    /// their offset range, and with no entry larger than its segment.
     public SegmentInventory limitedTo(List<Segment> segments) {
         SegmentInventory other = of(segments, endOffset());
         if (other.entries.isEmpty()) {
@@ -92,8 +100,9 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         return new SegmentInventory(common);
     }
 
-    /// Returns [#EMPTY] if there are unknown segments between the listed ones, as when an operator
-    /// has replaced the files with those of another replica.
+    /// Returns this inventory if it matches the `.log` files on disk. Returns [#EMPTY] if there are
+    /// unknown segments between the listed ones, as when an operator has replaced the files with
+    /// those of another replica.
     ///
     /// @param found the base offsets of the `.log` files
     public SegmentInventory ifDescribes(NavigableSet<Long> found) {
@@ -108,9 +117,9 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         return directory.resolve(SegmentFiles.INVENTORY);
     }
 
-    /// Reads a file that exists.
+    /// Reads the inventory file of a partition directory. The file must exist.
     ///
-    /// @return [#EMPTY] if it is corrupt
+    /// @return [#EMPTY] if the file is corrupt
     public static SegmentInventory read(Disk disk, Path directory) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(disk.read(file(directory)));
         if (bytes.limit() % ENTRY_BYTES != FRAME_BYTES
@@ -128,8 +137,9 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         return new SegmentInventory(entries);
     }
 
-    /// Durably replaces a file that may list more. A full disk must not prevent the removal of
-    /// segments, so the file is then deleted instead.
+    /// Durably replaces the inventory file, which may list more than this inventory does. If the
+    /// disk is full, deletes the file instead, because a full disk must not prevent the removal of
+    /// segments.
     ///
     /// @return the inventory that is now stored
     public SegmentInventory writeOrDelete(Disk disk, Path directory) throws IOException {

@@ -13,12 +13,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.NavigableSet;
 
-/// Recognizes a segment that reaches beyond the start of the next. A directory that is copied in
-/// two passes has both the cleaner's merged segment and those that it replaces.
+/// Detects a segment whose offsets reach beyond the base offset of the next. This happens if a
+/// partition directory is copied twice to the same place while the cleaner runs: the copy then has
+/// both the cleaner's merged segment and the segments that it replaced.
 public final class SegmentOverlap {
     private SegmentOverlap() {}
 
-    /// The fields of a batch that show whether another is the same one before a cleaning.
+    /// The header fields that show whether a batch is the compacted version of another batch.
     private record Identity(
             long baseOffset,
             long nextOffset,
@@ -47,11 +48,12 @@ public final class SegmentOverlap {
         }
     }
 
-    /// Returns the offset up to which a segment replaces the later ones, or the base offset of the
-    /// next if it replaces none. It must be intact. No CRC covers a base offset, so a single batch
-    /// beyond the next segment's start must also agree with the indexes and the later segments.
+    /// Returns the offset up to which the segment at `baseOffset` overlaps and replaces the later
+    /// ones, or the base offset of the next segment if it replaces none. A damaged segment replaces
+    /// none. No CRC covers a batch's base offset, so if only one batch overlaps, the indexes and
+    /// the later segments must confirm it.
     ///
-    /// @param later their base offsets, at least one
+    /// @param later the base offsets of the later segments, at least one
     public static long replacedUntil(
             Disk disk, Path directory, long baseOffset, NavigableSet<Long> later)
             throws IOException {
@@ -78,8 +80,10 @@ public final class SegmentOverlap {
         }
     }
 
-    /// An outdated segment has the original of a merged batch, unless it was copied before that was
-    /// written. The cleaner never merges the last segment.
+    /// Whether the later segments confirm that the cleaner produced the batch `merged` from them.
+    /// The segment that covers its offsets must contain the original batch, or end before it
+    /// because it was copied earlier. The latter does not count for the last segment, which the
+    /// cleaner never merges.
     private static boolean fitsInto(
             Disk disk, Path directory, NavigableSet<Long> later, Identity merged)
             throws IOException {

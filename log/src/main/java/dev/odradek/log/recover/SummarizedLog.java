@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Restores a log from its [LogSummary], without opening its segment files.
+/// Restores a log from the [LogSummary] that the last clean shutdown recorded, without opening its
+/// segment files.
 public final class SummarizedLog {
     private SummarizedLog() {}
 
@@ -27,7 +28,8 @@ public final class SummarizedLog {
             return null;
         }
         if (summary.logEndOffset() > Long.MAX_VALUE - Integer.MAX_VALUE) {
-            // The file may be longer than the log; see DamagedRange.EXHAUSTED_OFFSETS.
+            // Near the highest possible offset, the segment may end with the batch of a failed
+            // append, which is not part of the log. See DamagedRange.EXHAUSTED_OFFSETS.
             return null;
         }
         var segments = new ArrayList<Segment>(summaries.size());

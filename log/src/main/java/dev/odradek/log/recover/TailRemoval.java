@@ -7,8 +7,8 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Truncates a segment at a [Cut]. Bytes that may be more than a torn write are kept as
-/// [DamagedFiles].
+/// Truncates a segment at the place that recovery has chosen. If the removed bytes may be more than
+/// an incomplete last write, they are first saved as a `.damaged` file; see [DamagedFiles].
 record TailRemoval(RecoveryRequest request, DamagedFiles damagedFiles, Cut cut) {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
 
@@ -50,7 +50,10 @@ record TailRemoval(RecoveryRequest request, DamagedFiles damagedFiles, Cut cut) 
         SegmentRecovery.truncateUnindexed(segment);
     }
 
-    /// @param isRequired whether a full disk fails the recovery
+    /// Copies the bytes that are about to be truncated to a `.damaged` file.
+    ///
+    /// @param isRequired whether recovery fails if the disk has no space for the copy. Otherwise
+    ///   the bytes are then discarded
     private void keepTail(boolean isRequired) throws IOException {
         try {
             damagedFiles.copyTail(cut.file(), cut.position());
