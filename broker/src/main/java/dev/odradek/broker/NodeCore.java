@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
 /// metadata and the dynamic configs. [Server] closes these services, because their shutdown is
 /// interleaved with that of the [parts][NodePart].
 final class NodeCore {
-    private static final Logger log = LoggerFactory.getLogger(Server.class);
+    private static final Logger log = LoggerFactory.getLogger(NodeCore.class);
     private static final int QUEUE_CAPACITY = 10_000;
 
     /// The `CommitId` that goes with the Kafka version in the `app-info` metrics.

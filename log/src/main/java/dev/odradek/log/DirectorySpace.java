@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe.
 public final class DirectorySpace {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.log.node.DirectorySpace");
+    private static final Logger log = LoggerFactory.getLogger(DirectorySpace.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     private final Disk disk;

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// directory. The timer only hands tasks to workers. Disk I/O must run on the [DirectoryIo] of the
 /// directory concerned.
 public final class LogTimers implements LogScheduler, AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.log.node.LogTimers");
+    private static final Logger log = LoggerFactory.getLogger(LogTimers.class);
     private static final BugLog bugs = new BugLog(log);
     private static final int QUEUE_CAPACITY = 1_000_000;
 

@@ -3,59 +3,53 @@ package dev.odradek.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.linesOf;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.odradek.broker.logging.RenamedLoggers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// A class that is moved or renamed must keep its logger, by naming it in a string.
+/// Each class logs under its own name. If it is moved or renamed, [RenamedLoggers] needs a row.
 class LoggerNamesTest {
-    private static final Pattern PACKAGE = Pattern.compile("(?m)^package (.+);");
+    /// Matches a logger other than those of `LogNames`, and captures the argument that names it.
     private static final Pattern LOGGER =
-            Pattern.compile("getLogger\\(\\s*(?:(?<type>\\w+)\\.class|\"(?<name>[^\"]+)\")");
+            Pattern.compile("LoggerFactory\\s*\\.getLogger\\(\\s*+(?!LogNames\\.)([^)]*)\\)");
+
+    private final List<String> loggers = new ArrayList<>();
+    private final List<String> misnamed = new ArrayList<>();
+
+    LoggerNamesTest() throws Exception {
+        for (ProductSource source : ProductSource.all()) {
+            LOGGER.matcher(source.text())
+                    .results()
+                    .forEach(logger ->
+                            (logger.group(1).equals(source.simpleName() + ".class")
+                                            ? loggers
+                                            : misnamed)
+                                    .add(source.className()));
+        }
+    }
 
     @Test
-    void everyReleasedLoggerIsStillUsed() throws IOException {
-        List<String> released =
+    void everyClassLogsUnderItsOwnName() {
+        assertThat(misnamed).isEmpty();
+    }
+
+    @Test
+    void everyRenamedLoggerExists() {
+        assertThat(RenamedLoggers.all().keySet()).isSubsetOf(loggers);
+    }
+
+    @Test
+    void everyReleasedLoggerExistsOrIsAnAlias() {
+        List<String> lost =
                 linesOf(LoggerNamesTest.class.getResource("released-loggers.txt")).stream()
                         .filter(line -> !line.startsWith("#"))
+                        .filter(name ->
+                                !loggers.contains(name)
+                                        && !RenamedLoggers.all().containsValue(name))
                         .toList();
 
-        assertThat(loggers()).containsAll(released);
-    }
-
-    private static Set<String> loggers() throws IOException {
-        var modules =
-                new ArrayList<>(
-                        List.of("base", "wire", "log", "raft", "broker", "commands", "testing"));
-        for (BrokerModule module : BrokerModule.values()) {
-            modules.add(module.folder());
-        }
-        var loggers = new TreeSet<String>();
-        for (String module : modules) {
-            try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    loggers.addAll(loggersIn(Files.readString(file)));
-                }
-            }
-        }
-        return loggers;
-    }
-
-    private static List<String> loggersIn(String source) {
-        String packageName = PACKAGE.matcher(source).results().findFirst().orElseThrow().group(1);
-        var names = new ArrayList<String>();
-        for (Matcher logger = LOGGER.matcher(source); logger.find(); ) {
-            String name = logger.group("name");
-            names.add(name != null ? name : packageName + "." + logger.group("type"));
-        }
-        return names;
+        assertThat(lost).isEmpty();
     }
 }

@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /// Checks that a directory responds, by writing, flushing and deleting a one-byte file.
 public final class DiskProbe {
-    private static final Logger log = LoggerFactory.getLogger(StallWatchdog.class);
+    private static final Logger log = LoggerFactory.getLogger(DiskProbe.class);
 
     private DiskProbe() {}
 

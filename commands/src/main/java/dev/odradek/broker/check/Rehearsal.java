@@ -18,6 +18,8 @@ import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.StorageFormat;
+import dev.odradek.log.DirectorySpace;
+import dev.odradek.log.LogTimers;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.core.VoterSet;
@@ -92,7 +94,9 @@ final class Rehearsal {
         // Warnings about single logs are effects of the blank segments and of concurrent appends.
         boolean isAboutOneLog =
                 logger.startsWith("dev.odradek.log.")
-                        && !logger.startsWith("dev.odradek.log.node.");
+                        && !logger.startsWith("dev.odradek.log.node.")
+                        && !logger.equals(DirectorySpace.class.getName())
+                        && !logger.equals(LogTimers.class.getName());
         List<String> receiver = logged;
         if (receiver != null && logger.startsWith("dev.odradek.") && !isAboutOneLog) {
             receiver.add(message);

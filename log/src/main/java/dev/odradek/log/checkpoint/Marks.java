@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sets and clears the [Mark]s of a partition directory.
 public record Marks(Disk disk, Path directory) {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.log.segment.ReplayMark");
+    private static final Logger log = LoggerFactory.getLogger(Marks.class);
 
     public boolean isSet(Mark mark) {
         return disk.exists(file(mark, Mark.NONE));

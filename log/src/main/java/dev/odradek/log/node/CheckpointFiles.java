@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Reads, writes and repairs the offset checkpoints of a log directory. The caller serializes the
 /// calls.
 final class CheckpointFiles {
-    private static final Logger log = LoggerFactory.getLogger(LogDirectory.class);
+    private static final Logger log = LoggerFactory.getLogger(CheckpointFiles.class);
 
     private final Disk disk;
     private final Path directory;

@@ -23,7 +23,7 @@ record LogShutdown(
         Tasks tasks,
         LogTimers timers,
         LogDirectorySettings settings) {
-    private static final Logger log = LoggerFactory.getLogger(LogDirectories.class);
+    private static final Logger log = LoggerFactory.getLogger(LogShutdown.class);
 
     /// See [LogDirectories#close].
     void close(long brokerEpoch) {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /// Opens the log directories of a node, and assembles [LogDirectories] from them. Used once.
 public final class LogStartup {
-    private static final Logger log = LoggerFactory.getLogger(LogDirectories.class);
+    private static final Logger log = LoggerFactory.getLogger(LogStartup.class);
 
     private final Tasks tasks;
     private final LogDirectorySettings settings;

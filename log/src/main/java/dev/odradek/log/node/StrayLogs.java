@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// The files of the logs that this process has marked as stray. They are kept unless they prove to
 /// be redundant. Thread-safe.
 public final class StrayLogs {
-    private static final Logger log = LoggerFactory.getLogger(PartitionRenames.class);
+    private static final Logger log = LoggerFactory.getLogger(StrayLogs.class);
 
     private final Disk disk;
     private final PartitionRenames renames;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// The remaining records are those that Kafka would serve to a consumer that reads the log from its
 /// start.
 record OutdatedSegments(RecoveryRequest request, DamagedFiles kept) {
-    private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
+    private static final Logger log = LoggerFactory.getLogger(OutdatedSegments.class);
 
     /// Renames the segments whose offsets `segment` also covers to `.damaged`, and deletes their
     /// indexes.

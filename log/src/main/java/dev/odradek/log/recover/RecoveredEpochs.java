@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// Recovers the leader epochs of a log from its checkpoint and from the batches that [LogRecovery]
 /// scans.
 final class RecoveredEpochs {
-    private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
+    private static final Logger log = LoggerFactory.getLogger(RecoveredEpochs.class);
 
     private final RecoveryRequest request;
     private final Disk disk;

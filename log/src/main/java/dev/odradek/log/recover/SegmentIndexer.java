@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// Rebuilds the indexes and the producer state from the segments that [LogRecovery] scans, in
 /// order.
 final class SegmentIndexer {
-    private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
+    private static final Logger log = LoggerFactory.getLogger(SegmentIndexer.class);
     // The number of bytes at the end of a segment whose CRCs are verified even if the page cache is
     // trusted. Larger than a single append under the default settings.
     private static final int TAIL_BYTES = 4 * 1024 * 1024;

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /// Truncates a segment at the place that recovery has chosen. If the removed bytes may be more than
 /// an incomplete last write, they are first saved as a `.damaged` file; see [DamagedFiles].
 record TailRemoval(RecoveryRequest request, DamagedFiles damagedFiles, Cut cut) {
-    private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
+    private static final Logger log = LoggerFactory.getLogger(TailRemoval.class);
 
     void apply(Segment segment) throws IOException {
         long invalidBytes = cut.invalidBytes();

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// The `.log` file of a [Segment]: creates, writes, syncs, renames and deletes it. Renames and
 /// deletions include the index files. The segment tracks how many of the file's bytes are valid.
 public final class BatchFile {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.log.segment.Segment");
+    private static final Logger log = LoggerFactory.getLogger(BatchFile.class);
 
     private static final int COPIED_BYTES_MAX = 4 << 20;
 

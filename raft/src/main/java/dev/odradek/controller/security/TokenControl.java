@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: KIP-48, KIP-373; Kafka 4.3.1 DelegationTokenControlManager.
 public final class TokenControl {
-    private static final Logger LOG =
-            LoggerFactory.getLogger("dev.odradek.controller.TokenControl");
+    private static final Logger LOG = LoggerFactory.getLogger(TokenControl.class);
 
     /// The only type of principal that may renew tokens.
     private static final String USER = "User";

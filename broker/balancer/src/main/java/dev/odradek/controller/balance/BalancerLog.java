@@ -6,8 +6,7 @@ import org.slf4j.LoggerFactory;
 
 /// The one logger for the balancer's mode, moves, obstacles and bugs.
 final class BalancerLog {
-    static final Logger LOG =
-            LoggerFactory.getLogger("dev.odradek.controller.balance.BalanceControl");
+    static final Logger LOG = LoggerFactory.getLogger(BalancerLog.class);
     static final BugLog BUGS = new BugLog(LOG);
 
     private BalancerLog() {}

@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe.
 public final class SchemaCompilers {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.console.registry.SchemaCompilers");
+    private static final Logger log = LoggerFactory.getLogger(SchemaCompilers.class);
 
     /// The system property that names the directory with the module's jar and its `lib` directory.
     /// The start script sets it.

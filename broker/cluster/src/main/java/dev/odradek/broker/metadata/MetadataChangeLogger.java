@@ -45,7 +45,7 @@ public final class MetadataChangeLogger implements MetadataPublisher.Subscriber 
         this(
                 nodeId,
                 queue,
-                LoggerFactory.getLogger("dev.odradek.broker.metadata.ClusterChanges"),
+                LoggerFactory.getLogger(MetadataChangeLogger.class),
                 LoggerFactory.getLogger(LogNames.STATE_CHANGES));
     }
 

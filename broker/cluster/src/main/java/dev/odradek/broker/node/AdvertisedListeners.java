@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /// Resolves advertised listeners to the addresses that other nodes and clients connect to.
 public final class AdvertisedListeners {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.NodeListeners");
+    private static final Logger log = LoggerFactory.getLogger(AdvertisedListeners.class);
 
     /// This machine's name. It is looked up once, so that a DNS failure can neither change the
     /// address of a running broker nor delay its heartbeats when it registers again.

@@ -27,8 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sends this node's own requests to the active controller.
 public final class ControllerClient implements BrokerLifecycle.Controller {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.ControllerClient");
+    private static final Logger log = LoggerFactory.getLogger(ControllerClient.class);
 
     private final ControllerChannel channel;
 

@@ -22,7 +22,7 @@ final class ClusterReads {
     /// because a read keeps running when its connection is closed to make room for another.
     static final int READS_MAX = 256;
 
-    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(Console.class));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(ClusterReads.class));
     private static final Map<String, String> BEARER_CHALLENGE =
             Map.of(
                     "WWW-Authenticate", "Bearer realm=\"odradek\"",

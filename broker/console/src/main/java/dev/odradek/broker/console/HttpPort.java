@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// slow down startup. If startup takes longer than three seconds, it opens then, so that liveness
 /// probes succeed. A failed bind is retried and never keeps the node from serving clients.
 final class HttpPort implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.NodeConsole");
+    private static final Logger log = LoggerFactory.getLogger(HttpPort.class);
     private static final int WORKERS = 2;
     private static final long START_MS = 3_000;
 

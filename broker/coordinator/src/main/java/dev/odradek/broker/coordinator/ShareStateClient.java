@@ -43,8 +43,7 @@ import org.slf4j.LoggerFactory;
 /// @param <A> the per-partition result
 @OwnedBy("any thread")
 final class ShareStateClient<Q extends Message, R extends Message, P, A> {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.coordinator.ShareStateAsker");
+    private static final Logger log = LoggerFactory.getLogger(ShareStateClient.class);
 
     private static final long INITIAL_BACKOFF_MS = 20;
     private static final long MAX_BACKOFF_MS = 1_000;

@@ -12,7 +12,7 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /// Gets and sets the levels of the JDK loggers, to which SLF4J passes all log records. Kafka's
-/// logger names are aliases for the equivalent Odradek loggers.
+/// logger names, and the [released names][RenamedLoggers] of renamed loggers, are aliases.
 public final class JdkLoggerLevels implements LoggerLevels {
     private static final String JDK_ROOT = "";
 
@@ -30,6 +30,10 @@ public final class JdkLoggerLevels implements LoggerLevels {
                 levels.put(name.equals(JDK_ROOT) ? ROOT : name, LogLevel.of(level(logger)).name());
             }
         }
+        RenamedLoggers.all()
+                .forEach((current, released) ->
+                        levels.putIfAbsent(
+                                released, LogLevel.of(level(Logger.getLogger(current))).name()));
         for (String kafkaName : KafkaLoggers.kafkaNames()) {
             Logger first = Logger.getLogger(KafkaLoggers.equivalentsOf(kafkaName).getFirst());
             levels.put(kafkaName, LogLevel.of(level(first)).name());
@@ -51,12 +55,17 @@ public final class JdkLoggerLevels implements LoggerLevels {
     public void set(String name, @Nullable String level) {
         // Also set the logger with the given name itself, because a plug-in library may have
         // loggers with Kafka's names.
-        setOne(name.equals(ROOT) ? JDK_ROOT : name, level);
+        setWithRenamed(name.equals(ROOT) ? JDK_ROOT : name, level);
         for (String odradekName : KafkaLoggers.equivalentsOf(name)) {
             if (!odradekName.equals(name)) {
-                setOne(odradekName, level);
+                setWithRenamed(odradekName, level);
             }
         }
+    }
+
+    private void setWithRenamed(String name, @Nullable String level) {
+        setOne(name, level);
+        RenamedLoggers.movedOutOf(name).forEach(renamed -> setOne(renamed, level));
     }
 
     private void setOne(String name, @Nullable String level) {

@@ -123,11 +123,12 @@ public final class KafkaLoggers {
     }
 
     /// Returns the configured logger that applies to an Odradek logger: the logger itself or its
-    /// nearest ancestor that the configuration names, by its Odradek name or a Kafka name.
+    /// nearest ancestor that the configuration names, by its Odradek name, a Kafka name or a
+    /// [released name][RenamedLoggers].
     ///
     /// @return "" (the root logger) if the configuration names none of them
     public static String nearestConfigured(String logger, Predicate<String> isNamed) {
-        for (String each = logger; !each.isEmpty(); each = parentOf(each)) {
+        for (String each : RenamedLoggers.lineageOf(logger)) {
             if (isNamed.test(each)) {
                 return each;
             }

@@ -87,8 +87,10 @@ final class LogFiles {
     ///
     /// @return whether the line should also go to standard output
     boolean write(String logger, byte[] line, Instant now) {
+        // A class keeps its file when it moves to another package.
+        String name = RenamedLoggers.releasedName(logger);
         for (Target target : targets) {
-            if (target.route.matches(logger)) {
+            if (target.route.matches(name)) {
                 try {
                     target.file.write(line, now);
                     return !target.route.isFileOnly();

@@ -8,6 +8,7 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
@@ -53,6 +54,25 @@ class JdkLoggerLevelsTest {
         levels.set(CHILD, "DEBUG");
         levels.set(PARENT, "WARN");
         assertThat(levels.all()).containsEntry(CHILD, "DEBUG").containsEntry(PARENT, "WARN");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "dev.odradek.broker.metadata.GoneLogs",
+                "dev.odradek.broker.metadata",
+                "kafka.server.metadata"
+            })
+    void releasedNameAndItsPackageSetARenamedLogger(String name) {
+        var renamed = LoggerFactory.getLogger("dev.odradek.broker.replica.local.MissingLogs");
+        assertThat(levels.all()).containsKey("dev.odradek.broker.metadata.GoneLogs");
+
+        levels.set(name, "TRACE");
+        assertThat(renamed.isTraceEnabled()).isTrue();
+        assertThat(levels.all()).containsEntry("dev.odradek.broker.metadata.GoneLogs", "TRACE");
+
+        levels.set(name, null);
+        assertThat(renamed.isTraceEnabled()).isFalse();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ class KafkaLoggersTest {
         "dev.odradek.broker.Main, kafka",
         "dev.odradek.broker.request.produce.ProduceHandler, kafka",
         "dev.odradek.controller.Controller, org.apache.kafka.controller",
+        "dev.odradek.broker.metadata.metrics.LeaderElections, org.apache.kafka.controller",
         "dev.odradek.log.PartitionLog, org.apache.kafka",
         "dev.odradek.log.compact.LogCleaner, org.apache.kafka.storage.internals.log.LogCleaner",
         "dev.odradek.raft.driver.QuorumLoop, org.apache.kafka",
@@ -58,6 +60,22 @@ class KafkaLoggersTest {
                 .isEqualTo("dev.odradek.broker");
         assertThat(KafkaLoggers.nearestConfigured("dev.odradek.raft.X", named::contains))
                 .isEqualTo("kafka");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "broker.replica.local.MissingLogs broker.metadata.GoneLogs, broker.replica.local.MissingLogs",
+        "broker.metadata.GoneLogs broker.replica.local, broker.metadata.GoneLogs",
+        "broker.metadata broker, broker.metadata",
+        "broker.replica broker, broker.replica"
+    })
+    void releasedNameAndItsPackageApplyToARenamedLogger(String named, String expected) {
+        List<String> names = Stream.of(named.split(" ")).map("dev.odradek."::concat).toList();
+
+        assertThat(
+                        KafkaLoggers.nearestConfigured(
+                                "dev.odradek.broker.replica.local.MissingLogs", names::contains))
+                .isEqualTo("dev.odradek." + expected);
     }
 
     @Test

@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 /// IP addresses in the cluster metadata (KIP-612).
 @OwnedBy("the metadata queue")
 final class ConnectionQuotas {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.ConnectionQuotas");
+    private static final Logger log = LoggerFactory.getLogger(ConnectionQuotas.class);
     private static final String RATE = EntityQuotaSettings.CONNECTION_CREATION_RATE.name();
 
     private final Consumer<ConnectionLimits> network;

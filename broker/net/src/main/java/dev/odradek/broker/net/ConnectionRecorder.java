@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// [DeferredSendBuffer].
 @OwnedBy("the connection's event loop")
 final class ConnectionRecorder implements PipelineObserver<MeteredRequest> {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.RequestFlow");
+    private static final Logger log = LoggerFactory.getLogger(ConnectionRecorder.class);
     private static final BugLog bugs = new BugLog(log);
 
     private final Channel channel;

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// Derives the bindings of a node's listeners and their connection limits from its settings.
 public final class NodeListeners {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.NodeListeners");
+    private static final Logger log = LoggerFactory.getLogger(NodeListeners.class);
 
     private NodeListeners() {}
 

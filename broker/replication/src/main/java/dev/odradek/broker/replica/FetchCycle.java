@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// together, so they share one write, one flush and one acknowledgement.
 @OwnedBy("the fetcher's event loop")
 final class FetchCycle {
-    private static final Logger log = LoggerFactory.getLogger(ReplicaFetcher.class);
+    private static final Logger log = LoggerFactory.getLogger(FetchCycle.class);
     private static final BugLog bugs = new BugLog(log);
     private static final int UNREGISTERED_BACKOFF_MS = 20;
 

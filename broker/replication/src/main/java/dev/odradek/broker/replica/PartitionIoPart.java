@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// Serves the appends and reads of requests on this broker's partitions, and owns the workers for
 /// request work that must not run on an event loop.
 public final class PartitionIoPart implements NodePart {
-    private static final Logger log = LoggerFactory.getLogger(Replication.class);
+    private static final Logger log = LoggerFactory.getLogger(PartitionIoPart.class);
 
     /// Kafka's `min.incremental.fetch.session.eviction.ms`, which is not configurable.
     private static final long SESSION_EVICTION_MS = 120_000;

@@ -9,8 +9,7 @@ import org.slf4j.LoggerFactory;
 /// Computes a response on a worker thread when doing so would block an event loop. The request is
 /// completed even if the computation fails.
 public final class WorkerResponses {
-    private static final BugLog bugs =
-            new BugLog(LoggerFactory.getLogger("dev.odradek.broker.dispatch.WorkerAnswer"));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(WorkerResponses.class));
 
     private WorkerResponses() {}
 

@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
 /// log, and acquires the records.
 @OwnedBy("its fetch")
 final class SharePartitionRead {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.share.SharedRead");
+    private static final Logger log = LoggerFactory.getLogger(SharePartitionRead.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     private final PartitionId partitionId;

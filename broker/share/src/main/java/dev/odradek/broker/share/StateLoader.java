@@ -25,8 +25,7 @@ final class StateLoader {
     private static final Logger log = LoggerFactory.getLogger(StateLoader.class);
     private static final BugLog bugs = new BugLog(log);
     private static final RateLimitedLog failures =
-            RateLimitedLog.forFailures(
-                    LoggerFactory.getLogger("dev.odradek.broker.share.SharePartition"));
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(StateLoader.class));
 
     private final SharePartition owner;
     private final int leaderEpoch;

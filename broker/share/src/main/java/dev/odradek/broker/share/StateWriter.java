@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
 /// at a time; changes that arrive meanwhile are batched into the next one.
 @OwnedBy("its share-partition's monitor")
 final class StateWriter {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.share.SharePartition");
+    private static final Logger log = LoggerFactory.getLogger(StateWriter.class);
 
     /// Receives the result of an acknowledgement or a release.
     interface Callback {

@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 /// records, and elections from the ELR, whose replicas are outside the ISR but have all committed
 /// records (KIP-966).
 public final class LeaderElections implements MetadataPublisher.Subscriber {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.controller.LeaderElections");
+    private static final Logger log = LoggerFactory.getLogger(LeaderElections.class);
 
     private final Meter unclean;
     private final Meter eligible;

@@ -37,7 +37,7 @@ class LeaderElectionsTest {
                         .replicas(List.of(1, 2, 3))
                         .isr(List.of(1, 2)));
 
-        try (var log = new CapturedLog("dev.odradek.controller.LeaderElections", Level.WARNING)) {
+        try (var log = new CapturedLog(LeaderElections.class.getName(), Level.WARNING)) {
             apply(election(2));
             apply(election(3).leaderRecoveryState(LeaderRecoveryState.RECOVERING.code()));
 

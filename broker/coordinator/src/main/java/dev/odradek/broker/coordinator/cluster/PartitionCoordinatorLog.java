@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// A [CoordinatorLog] backed by a partition of an internal topic, for one leader epoch.
 final class PartitionCoordinatorLog implements CoordinatorLog {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.metadata.PartitionCoordinatorLog");
+    private static final Logger log = LoggerFactory.getLogger(PartitionCoordinatorLog.class);
 
     private final Partition partition;
     private final int leaderEpoch;

@@ -39,8 +39,7 @@ import org.slf4j.LoggerFactory;
 /// leaders of internal topic partitions.
 public final class TopicCreation implements TopicAutoCreation, CoordinatorDirectory {
     private static final RateLimitedLog failureLog =
-            RateLimitedLog.forFailures(
-                    LoggerFactory.getLogger("dev.odradek.broker.metadata.TopicCreation"));
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(TopicCreation.class));
 
     /// The partition count or replication factor that selects the controller's default.
     private static final int CONTROLLER_DEFAULT = -1;

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// markers. In this order, a search sees each marker of a producer that the log shows as fenced.
 @OwnedBy("the queue of its inquiry")
 final class Resolution {
-    private static final Logger log = LoggerFactory.getLogger(HangingTransactionMonitor.class);
+    private static final Logger log = LoggerFactory.getLogger(Resolution.class);
 
     /// @param timeoutMsMax `transaction.max.timeout.ms`
     /// @param mayBeHidden whether an authorizer may hide transactional IDs from this broker

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// neither the heap nor a coordinator's thread is occupied by all of them at once.
 record GroupScan(CoordinatorRuntime<GroupCoordinatorShard> groups) {
     private static final RateLimitedLog timeouts =
-            RateLimitedLog.forFailures(LoggerFactory.getLogger(ClusterText.class));
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(GroupScan.class));
 
     private static final int POSITIONS_PER_QUERY = 5_000;
 

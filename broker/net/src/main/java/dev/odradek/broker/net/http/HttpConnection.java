@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Not thread-safe: used only on the connection's event loop.
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.net.HttpConnection");
+    private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
 
     /// The timeout for the first request, from connection setup to its last byte.
     private static final long FIRST_REQUEST_TIMEOUT_MS = 10_000;

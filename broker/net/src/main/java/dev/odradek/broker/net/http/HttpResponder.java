@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sends the response to one HTTP request. May be called on any thread.
 final class HttpResponder implements HttpPages.Responder {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.HttpReply");
+    private static final Logger log = LoggerFactory.getLogger(HttpResponder.class);
 
     /// The time that a client has to read a short response, or the end of a long one.
     private static final long SEND_TIMEOUT_MS = 15_000;

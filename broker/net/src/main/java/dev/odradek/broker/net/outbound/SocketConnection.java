@@ -39,8 +39,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 @OwnedBy("the connection's event loop")
 final class SocketConnection implements PeerConnection, FrameSink {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.net.SocketConnection");
+    private static final Logger log = LoggerFactory.getLogger(SocketConnection.class);
     private static final BugLog bugs = new BugLog(log);
 
     /// The maximum response size. Buffers grow as bytes arrive, so a high limit costs nothing.

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Any thread may call [#connect]; the returned connection is confined to its event loop.
 public final class SocketPeers implements Peers, AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.SocketPeers");
+    private static final Logger log = LoggerFactory.getLogger(SocketPeers.class);
 
     /// The connect timeout, after which an address counts as unreachable.
     private static final int CONNECT_TIMEOUT_MS = 10_000;

@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 /// The metrics of plug-ins, exposed over JMX under the names that they have in Kafka. Source:
 /// KIP-877.
 final class PluginMetricsRegistry implements AutoCloseable {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.plugin.kafka.Metering");
+    private static final Logger log = LoggerFactory.getLogger(PluginMetricsRegistry.class);
 
     private final Metrics metrics =
             new Metrics(

@@ -2,6 +2,7 @@ package dev.odradek.broker.plugin.log4j;
 
 import dev.odradek.broker.logging.ConfiguredLog;
 import dev.odradek.broker.logging.KafkaLoggers;
+import dev.odradek.broker.logging.RenamedLoggers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,9 @@ final class Log4jLog implements ConfiguredLog {
         Map<String, LoggerConfig> configured = loggersOf(context.getConfiguration());
         var levels = new TreeMap<String, String>();
         configured.forEach((name, logger) -> levels.put(name, standard(logger.getLevel())));
-        for (String odradekName : KafkaLoggers.mappedLoggers()) {
+        var aliased = new ArrayList<>(KafkaLoggers.mappedLoggers());
+        aliased.addAll(RenamedLoggers.all().keySet());
+        for (String odradekName : aliased) {
             String nearest = KafkaLoggers.nearestConfigured(odradekName, configured::containsKey);
             if (!nearest.equals(
                     KafkaLoggers.nearestConfigured(

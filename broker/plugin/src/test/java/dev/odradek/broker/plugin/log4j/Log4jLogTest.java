@@ -17,6 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class Log4jLogTest {
+    /// Earlier releases had this logger in the package `controller`.
+    private static final String RENAMED = "dev.odradek.broker.metadata.metrics.LeaderElections";
+
     private static final String PROPERTY = "log4j2.configurationFile";
     private static final Instant NOW = Instant.parse("2026-11-22T08:10:00Z");
 
@@ -117,13 +120,15 @@ class Log4jLogTest {
                 .containsEntry("", "WARN")
                 .containsEntry("dev.odradek", "INFO")
                 .containsEntry("dev.odradek.controller", "DEBUG")
+                .containsEntry(RENAMED, "DEBUG")
                 .doesNotContainKey("dev.odradek.log");
         log.write(NOW, "INFO", "dev.odradek.broker.Main", "one", null);
         log.write(NOW, "DEBUG", "dev.odradek.controller.Controller", "two", null);
+        log.write(NOW, "DEBUG", RENAMED, "two again", null);
         log.write(NOW, "ERROR", "org.example.Mine", "three", new IOException("why"));
         log.close();
 
-        assertThat(directory.resolve("controller.log")).hasContent("D two");
+        assertThat(directory.resolve("controller.log")).hasContent("D two\nD two again");
         assertThat(Files.readAllLines(directory.resolve("all.log")))
                 .startsWith(
                         "INFO one (dev.odradek.broker.Main)",

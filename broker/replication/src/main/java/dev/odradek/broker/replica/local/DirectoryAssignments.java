@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
 /// assignments.
 @OwnedBy("the lifecycle queue")
 public final class DirectoryAssignments {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.metadata.DirectoryAssignments");
+    private static final Logger log = LoggerFactory.getLogger(DirectoryAssignments.class);
     private static final long RETRY_MS = 500;
     private static final long RETRY_MS_MAX = 5_000;
     private static final long UNREGISTERED_BACKOFF_MS = 20;

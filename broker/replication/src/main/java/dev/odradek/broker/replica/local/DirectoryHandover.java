@@ -50,8 +50,7 @@ public final class DirectoryHandover implements Replicator {
     /// The interval at which [#check] must be called.
     public static final long CHECK_INTERVAL_MS = 1_000;
 
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.metadata.DirectoryHandover");
+    private static final Logger log = LoggerFactory.getLogger(DirectoryHandover.class);
     private static final int FOLLOWER_DELAY_CHECKS = 2;
 
     private final int brokerId;

@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
 /// The broker's side of replica moves between log directories: reports the new directory to the
 /// controller, and switches the partition to the moved log. May be called on any thread.
 public final class DirectoryMoves implements ReplicaMoveHandler {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.metadata.DirectoryMoves");
+    private static final Logger log = LoggerFactory.getLogger(DirectoryMoves.class);
 
     private final Partitions partitions;
     private final DirectoryAssignments assignments;

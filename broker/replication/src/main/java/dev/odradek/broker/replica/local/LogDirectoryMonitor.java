@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// Checks the log directories every second: retries logs that could not be created, deletes
 /// [ReplacedLogs], and hands the replicas in a full or stalled directory over to other brokers.
 public final class LogDirectoryMonitor {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.SpaceReview");
+    private static final Logger log = LoggerFactory.getLogger(LogDirectoryMonitor.class);
 
     private final TaskQueue timers;
     private final ClusterMetadata metadata;

@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 /// therefore waits until another replica is the leader, or until the operator accepts data loss.
 @OwnedBy("the metadata queue")
 final class MissingLogs {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.metadata.GoneLogs");
+    private static final Logger log = LoggerFactory.getLogger(MissingLogs.class);
 
     private static final int LOGGED_NAMES_MAX = 10;
 

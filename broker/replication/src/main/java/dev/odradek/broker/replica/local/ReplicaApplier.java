@@ -52,8 +52,7 @@ import org.slf4j.LoggerFactory;
 /// them leaders or followers.
 @OwnedBy("the metadata queue")
 public final class ReplicaApplier implements MetadataPublisher.Subscriber {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.metadata.ReplicaApplier");
+    private static final Logger log = LoggerFactory.getLogger(ReplicaApplier.class);
     private static final BugLog bugs = new BugLog(log);
 
     private final ReplicaContext context;

@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
 /// Changes the levels of this node's loggers on an administrator's request. The changes of one
 /// resource are applied together or not at all. Source: KIP-412, Kafka RuntimeLoggerManager.
 final class LoggerChanges {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.request.LoggerChanges");
+    private static final Logger log = LoggerFactory.getLogger(LoggerChanges.class);
     private static final List<String> LEVELS =
             List.of("FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE");
 

@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 /// records, or on timeout.
 @OwnedBy("the connection's event loop; workers add to the queue until all deletions have started")
 final class DelayedDeleteRecords {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.request.DeletionAnswer");
+    private static final Logger log = LoggerFactory.getLogger(DelayedDeleteRecords.class);
 
     /// The extra time for this broker's checkpoint. The request's timeout, which may be 0, is meant
     /// for the followers.

@@ -30,7 +30,7 @@ public final class DeleteRecordsHandler
     private static final long HIGH_WATERMARK = -1;
 
     private static final BugLog bugs =
-            new BugLog(LoggerFactory.getLogger("dev.odradek.broker.request.DeleteRecordsHandler"));
+            new BugLog(LoggerFactory.getLogger(DeleteRecordsHandler.class));
 
     private final PartitionLookup lookup;
     private final String schemaTopic;

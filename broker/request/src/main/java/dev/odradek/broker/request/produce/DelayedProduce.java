@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 /// timeout.
 @OwnedBy("the connection's event loop")
 final class DelayedProduce {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.request.ProduceAnswer");
+    private static final Logger log = LoggerFactory.getLogger(DelayedProduce.class);
     private static final int FIRST_VERSION_WITH_LEADERS = 10;
     private static final int FIRST_VERSION_BY_ID = 13;
     private static final short ACKS_NONE = 0;

@@ -51,8 +51,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     public static final ServedVersions ADVERTISED =
             ServedVersions.of(0, Apis.PRODUCE.highestStableVersion());
 
-    private static final BugLog bugs =
-            new BugLog(LoggerFactory.getLogger("dev.odradek.broker.request.ProduceHandler"));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(ProduceHandler.class));
     private static final VerificationStart NOT_NEEDED = new VerificationStart.NotNeeded();
     private static final Function<Partition, VerificationStart> NOT_TRANSACTIONAL = _ -> NOT_NEEDED;
     private static final short ACKS_ALL = -1;

@@ -32,8 +32,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: Kafka 4.3.1 ReplicaManager.maybeSendPartitionsToTransactionCoordinator; KIP-890.
 public final class TransactionVerifier {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.request.TransactionVerifier");
+    private static final Logger log = LoggerFactory.getLogger(TransactionVerifier.class);
     private static final VerificationStart NOT_NEEDED = new VerificationStart.NotNeeded();
 
     /// The first retry is quick because most transactions complete within a few milliseconds.

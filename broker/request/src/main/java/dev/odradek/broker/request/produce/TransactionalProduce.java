@@ -49,7 +49,7 @@ final class TransactionalProduce {
                             "the transaction could not be verified"));
 
     private static final BugLog bugs =
-            new BugLog(LoggerFactory.getLogger("dev.odradek.broker.request.TransactionalProduce"));
+            new BugLog(LoggerFactory.getLogger(TransactionalProduce.class));
 
     private final PartitionLookup lookup;
     private final TransactionVerifier verifier;

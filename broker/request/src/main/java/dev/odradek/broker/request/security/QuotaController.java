@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
 /// advance because the controller's own thread must not block on the callback.
 public record QuotaController(ControllerChannel controller, ClientQuotas quotas)
         implements ControllerChannel {
-    private static final BugLog bugs =
-            new BugLog(LoggerFactory.getLogger("dev.odradek.broker.forward.QuotaController"));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(QuotaController.class));
     private static final Set<ApiKey> LIMITED =
             Set.of(ApiKey.CREATE_TOPICS, ApiKey.CREATE_PARTITIONS, ApiKey.DELETE_TOPICS);
 

@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
 /// shards, which need them to apply transactional offset commits. Source: Kafka 4.3.1 KafkaApis.
 public final class WriteTxnMarkersHandler
         implements RequestHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.request.WriteTxnMarkersHandler");
+    private static final Logger log = LoggerFactory.getLogger(WriteTxnMarkersHandler.class);
 
     private final MarkerAppender markers;
     private final int timeoutMs;

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the tier queue")
 final class Copier {
     private static final RateLimitedLog warnings =
-            RateLimitedLog.forFailures(LoggerFactory.getLogger(CopyManager.class));
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(Copier.class));
 
     /// The state of the log in which it was asked for a segment.
     ///

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// custody, take over if no segment disappears for a task interval. Deleting twice is harmless.
 @OwnedBy("the tier queue")
 final class DeletedPartition implements Role {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(DeletedPartition.class);
 
     private final CopyContext context;
     private final PartitionWork work;

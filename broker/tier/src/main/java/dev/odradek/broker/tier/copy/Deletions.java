@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// them.
 @OwnedBy("the tier queue")
 final class Deletions {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(Deletions.class);
 
     /// A partition gives up its slot after this many segments, so that others get their turn.
     private static final int BATCH_SIZE = 32;

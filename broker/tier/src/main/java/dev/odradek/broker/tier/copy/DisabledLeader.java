@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// `remote.log.delete.on.disable` (KIP-950).
 @OwnedBy("the tier queue")
 final class DisabledLeader implements Role {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(DisabledLeader.class);
 
     private final Term term;
     private final LogStart logStart;

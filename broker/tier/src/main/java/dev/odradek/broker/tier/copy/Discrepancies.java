@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// and segments that are not part of the log.
 @OwnedBy("the tier queue")
 final class Discrepancies {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(Discrepancies.class);
 
     /// A search visits all segments. While it finds nothing, it is repeated only so often that a
     /// change costs this many visits on average.

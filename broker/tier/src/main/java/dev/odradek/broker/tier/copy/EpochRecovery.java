@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// Gives a replica the leader epochs of its remote records back; see [RemoteEpochs].
 @OwnedBy("the tier queue")
 final class EpochRecovery {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(EpochRecovery.class);
 
     private final Term term;
     private boolean isRunning;

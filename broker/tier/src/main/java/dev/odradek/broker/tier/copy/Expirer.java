@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// has raised it. Orphans above that offset are deleted only by `retention.ms`.
 @OwnedBy("the tier queue")
 final class Expirer {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(Expirer.class);
 
     /// A plan with the inputs that it stays valid for, until one of its limits is reached.
     private record Planned(

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// includes everything that earlier leaders have recorded.
 @OwnedBy("the tier queue")
 final class Leader implements Role {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(Leader.class);
 
     private final Term term;
     private final Copier copier;

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// deleted.
 @OwnedBy("the tier queue")
 final class LogStart {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(LogStart.class);
 
     private static final long POLL_MS = 50;
     private static final long POLL_MS_MAX = 1_000;

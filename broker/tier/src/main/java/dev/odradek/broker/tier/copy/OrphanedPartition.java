@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// the operator or another broker has recorded.
 @OwnedBy("the tier queue")
 final class OrphanedPartition implements Role {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(OrphanedPartition.class);
 
     private final CopyContext context;
     private final PartitionWork work;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// segments behind.
 @OwnedBy("the tier queue")
 final class PendingDeletions {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(PendingDeletions.class);
 
     private final TierQueue queue;
     private final WorkerPool pool;

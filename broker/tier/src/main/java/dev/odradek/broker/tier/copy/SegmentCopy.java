@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// one that knows when the upload has ended.
 @OwnedBy("the tier queue")
 final class SegmentCopy {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(SegmentCopy.class);
 
     enum Outcome {
         FINISHED,

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// The queue that owns the state of this package, with the means to wait on it for work that runs
 /// elsewhere. Once the queue is closed, callbacks are dropped.
 final class TierQueue {
-    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+    private static final Logger log = LoggerFactory.getLogger(TierQueue.class);
     private static final BugLog bugs = new BugLog(log);
 
     private final TaskQueue queue;

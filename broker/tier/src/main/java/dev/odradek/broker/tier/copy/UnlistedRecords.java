@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the tier queue")
 final class UnlistedRecords {
     private static final RateLimitedLog failures =
-            RateLimitedLog.forFailures(LoggerFactory.getLogger(CopyManager.class));
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(UnlistedRecords.class));
 
     enum Finding {
         /// The search is in progress, and wakes the partition when it ends.

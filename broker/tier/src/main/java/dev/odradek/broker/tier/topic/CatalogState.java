@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// the latest image.
 @OwnedBy("the catalog's queue, except for the methods that say otherwise")
 final class CatalogState {
-    private static final Logger log = LoggerFactory.getLogger(TopicCatalog.class);
+    private static final Logger log = LoggerFactory.getLogger(CatalogState.class);
 
     private final CatalogContext context;
     private final TopicPoller poller;

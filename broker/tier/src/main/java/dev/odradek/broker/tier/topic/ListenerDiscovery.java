@@ -27,7 +27,7 @@ final class ListenerDiscovery {
     private static final long RETRY_MS_MAX = 5_000;
 
     private final RateLimitedLog failures =
-            RateLimitedLog.forFailures(LoggerFactory.getLogger(TopicCatalog.class));
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(ListenerDiscovery.class));
     private final CatalogSettings settings;
     private final String clusterId;
     private final Supplier<ClusterImage> image;

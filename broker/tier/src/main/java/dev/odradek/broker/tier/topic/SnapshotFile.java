@@ -18,7 +18,7 @@ final class SnapshotFile {
     /// Kafka ignores regular files in a log directory.
     static final String NAME = TieredLog.CATALOG_SNAPSHOT;
 
-    private static final Logger log = LoggerFactory.getLogger(TopicCatalog.class);
+    private static final Logger log = LoggerFactory.getLogger(SnapshotFile.class);
     private static final long SIZE_BYTES_MAX = 1L << 30;
 
     private final RateLimitedLog failures = RateLimitedLog.forFailures(log);

@@ -324,7 +324,7 @@ class CopyTest {
     void stopsCopyingIfCustomMetadataExceedsItsLimit() {
         var metadata = new CustomMetadata(new byte[129]);
         broker.store.returnFromCopy(metadata);
-        try (var log = new CapturedLog(CopyManager.class.getName(), Level.WARNING)) {
+        try (var log = new CapturedLog(CopyManager.class.getPackageName(), Level.WARNING)) {
             broker.addSegments(2);
             broker.tasks.runForMs(60_000);
 

@@ -38,7 +38,7 @@ class MissingMetadataTest {
     }
 
     private static CapturedLog warnings() {
-        return new CapturedLog(CopyManager.class.getName(), Level.WARNING);
+        return new CapturedLog(CopyManager.class.getPackageName(), Level.WARNING);
     }
 
     @Test

@@ -33,7 +33,7 @@ class OrphansTest {
     void keepsAndReportsATopicThatIsAbsentAtStartup() throws Exception {
         broker.addForeign(0, 9, 0, COPY_FINISHED);
         broker.catalog.takeCustody();
-        try (var log = new CapturedLog(CopyManager.class.getName(), Level.WARNING)) {
+        try (var log = new CapturedLog(CopyManager.class.getPackageName(), Level.WARNING)) {
             broker.start(CopyFixture.ID);
             broker.tasks.runForMs(3 * CopyFixture.SETTLE_MS);
 

@@ -231,7 +231,7 @@ class RemovalTest {
                 .writeAtomically(
                         CopyFixture.DATA.resolve(RemoteDeletionsFile.NAME),
                         "0\n1\norders 0 ?\n".getBytes(StandardCharsets.UTF_8));
-        try (var log = new CapturedLog(CopyManager.class.getName(), Level.WARNING)) {
+        try (var log = new CapturedLog(CopyManager.class.getPackageName(), Level.WARNING)) {
             restarted.start();
 
             assertThat(log.lines())

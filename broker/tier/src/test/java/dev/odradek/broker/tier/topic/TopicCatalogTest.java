@@ -198,7 +198,7 @@ class TopicCatalogTest extends CatalogFixture {
     void logsOneLineWhileAllPartitionsAreUnreadable() {
         topic.create();
         topic.readError = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-        try (var log = new CapturedLog(TopicCatalog.class.getName(), Level.WARNING)) {
+        try (var log = new CapturedLog(TopicCatalog.class.getPackageName(), Level.WARNING)) {
             TopicCatalog catalog = start(0, orders);
 
             assertThat(awaitFailure(catalog.latest(orders)))

@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
 /// Any thread may call [#subject]. Renewals run on the task queue that is passed to the
 /// constructor.
 final class KerberosLogin {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.security.sasl.KerberosLogin");
+    private static final Logger log = LoggerFactory.getLogger(KerberosLogin.class);
     private static final String TGT_PREFIX = "krbtgt/";
     private static final long RETRY_MS = 10_000;
     private static final long MAX_RETRY_MS = 60_000;

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
 /// May be used on any thread except an event loop. Refreshes from a URL run on the task queue that
 /// is passed to the constructor.
 final class IssuerKeys implements VerificationKeyResolver {
-    private static final Logger log =
-            LoggerFactory.getLogger("dev.odradek.broker.security.sasl.IssuerKeys");
+    private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     /// The minimum interval between refreshes that are triggered by an unknown key ID. The limit is
