@@ -23,19 +23,7 @@ public final class Api<Q extends Message, R extends Message> {
     /// @param lowest the lowest version of the current Kafka release
     /// @param highest the highest version, stable or not
     /// @param highestStable the highest stable version
-    /// @param requestFlexibleFrom the first version whose request is flexible
-    /// @param responseFlexibleFrom the first version whose response is flexible
-    public record Versions(
-            int lowestLegacy,
-            int lowest,
-            int highest,
-            int highestStable,
-            int requestFlexibleFrom,
-            int responseFlexibleFrom) {
-
-        /// The first flexible version of a message that has no flexible versions.
-        public static final int NEVER_FLEXIBLE = Short.MAX_VALUE + 1;
-    }
+    public record Versions(int lowestLegacy, int lowest, int highest, int highestStable) {}
 
     /// Reads a message in a given version.
     ///
@@ -62,21 +50,31 @@ public final class Api<Q extends Message, R extends Message> {
 
     private final ApiKey key;
     private final Versions versions;
+    private final short[] requestHeaders;
+    private final short[] responseHeaders;
     private final Set<Listener> listeners;
     private final MessageFactory<Q> requests;
     private final MessageFactory<R> responses;
     private final ErrorReplyFactory<Q, R> errorReplies;
 
     /// Called only by the generated class `Apis`.
+    ///
+    /// @param requestHeaders the request header versions, indexed by API version; the last one also
+    ///   applies to all higher API versions
+    /// @param responseHeaders the response header versions, in the same form
     public Api(
             ApiKey key,
             Versions versions,
+            short[] requestHeaders,
+            short[] responseHeaders,
             Set<Listener> listeners,
             MessageFactory<Q> requests,
             MessageFactory<R> responses,
             ErrorReplyFactory<Q, R> errorReplies) {
         this.key = key;
         this.versions = versions;
+        this.requestHeaders = requestHeaders;
+        this.responseHeaders = responseHeaders;
         this.listeners = listeners;
         this.requests = requests;
         this.responses = responses;
@@ -122,14 +120,13 @@ public final class Api<Q extends Message, R extends Message> {
     /// Returns the request header version for `version`. It is defined for every version, because
     /// the header must be read before an unsupported version can be rejected.
     public short requestHeaderVersion(int version) {
-        return (short) (version >= versions.requestFlexibleFrom() ? 2 : 1);
+        return requestHeaders[Math.clamp(version, 0, requestHeaders.length - 1)];
     }
 
     /// Returns the response header version for `version`. For ApiVersions it is always 0, so that
     /// clients of any release can read it. Source: KIP-511.
     public short responseHeaderVersion(int version) {
-        return (short)
-                (key != ApiKey.API_VERSIONS && version >= versions.responseFlexibleFrom() ? 1 : 0);
+        return responseHeaders[Math.clamp(version, 0, responseHeaders.length - 1)];
     }
 
     /// Reads the body of a request, leaving any trailing bytes in the reader.

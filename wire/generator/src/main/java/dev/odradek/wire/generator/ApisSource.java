@@ -58,14 +58,14 @@ final class ApisSource {
         out.continued("new Api<>(");
         out.continued("        ApiKey." + api.constant() + ",");
         out.continued(
-                "        new Api.Versions(%d, %d, %d, %d, %s, %s),"
+                "        new Api.Versions(%d, %d, %d, %d),"
                         .formatted(
                                 request.versions().lowest(),
                                 request.lowestCurrentVersion(),
                                 highest,
-                                request.latestVersionUnstable() ? highest - 1 : highest,
-                                flexibleFrom(request),
-                                flexibleFrom(response)));
+                                request.latestVersionUnstable() ? highest - 1 : highest));
+        out.continued("        " + headerVersions(request) + ",");
+        out.continued("        " + headerVersions(response) + ",");
         out.continued(
                 "        Set.of(%s),"
                         .formatted(
@@ -78,9 +78,9 @@ final class ApisSource {
         out.line("");
     }
 
-    private static String flexibleFrom(Schema schema) {
-        return schema.flexible().isEmpty()
-                ? "Api.Versions.NEVER_FLEXIBLE"
-                : Integer.toString(schema.flexible().lowest());
+    private static String headerVersions(Schema schema) {
+        return schema.headerVersions().byVersion().stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(", ", "new short[] {", "}"));
     }
 }

@@ -72,6 +72,8 @@ public final class Generator {
             String home = packageOf(schema);
             output.write(home, schema.name(), MessageSource.of(schema, home, kafkaRelease));
         }
+        checkHeaders(schemas, "request", "RequestHeader");
+        checkHeaders(schemas, "response", "ResponseHeader");
         List<ApiPair> apis = ApiPair.pairs(schemas);
         output.write(MESSAGES, "Apis", ApisSource.of(apis, MESSAGES, kafkaRelease));
         output.write(
@@ -97,6 +99,17 @@ public final class Generator {
                 COORDINATOR,
                 "Keys and values of the records that coordinators store in internal topics, and"
                         + " the consumer protocol's embedded messages.");
+    }
+
+    private static void checkHeaders(List<Schema> schemas, String kind, String headerName) {
+        Schema header =
+                schemas.stream()
+                        .filter(schema -> schema.name().equals(headerName))
+                        .findAny()
+                        .orElseThrow(() -> new IllegalArgumentException("Missing " + headerName));
+        for (Schema schema : of(schemas, header.artifact(), kind)) {
+            schema.headerVersions().checkDefinedBy(header, schema.name());
+        }
     }
 
     private void writeRegistries(List<Schema> schemas) throws IOException {

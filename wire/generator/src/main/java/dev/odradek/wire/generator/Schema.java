@@ -15,6 +15,7 @@ import java.util.Map;
 /// @param versions all versions that can be read and written
 /// @param lowestCurrentVersion the lowest version that is not from [LegacyDefinitions]
 /// @param flexible the versions with compact lengths and tagged fields
+/// @param headerVersions the header version for each version of a request or response
 /// @param structs all structs by name, starting with the message itself
 record Schema(
         String name,
@@ -26,6 +27,7 @@ record Schema(
         Versions versions,
         int lowestCurrentVersion,
         Versions flexible,
+        HeaderVersions headerVersions,
         Map<String, Struct> structs) {
 
     Struct root() {

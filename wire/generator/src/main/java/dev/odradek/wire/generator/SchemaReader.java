@@ -27,6 +27,7 @@ final class SchemaReader {
                     "latestVersionUnstable",
                     "validVersions",
                     "flexibleVersions",
+                    HeaderVersions.KEY,
                     "fields",
                     "commonStructs");
 
@@ -92,6 +93,7 @@ final class SchemaReader {
         }
         Map<String, Struct> structs = new LinkedHashMap<>();
         new StructReader(name, versions, common, structs).read(name, versions, tree.path("fields"));
+        Versions flexible = Versions.parse(required(tree, "flexibleVersions")).and(versions);
         Schema schema =
                 new Schema(
                         name,
@@ -102,7 +104,8 @@ final class SchemaReader {
                         tree.path("latestVersionUnstable").asBoolean(),
                         versions,
                         current.lowest(),
-                        Versions.parse(required(tree, "flexibleVersions")).and(versions),
+                        flexible,
+                        HeaderVersions.of(tree, flexible),
                         structs);
         for (Field field : schema.root().fields()) {
             if (RESERVED_NAMES.contains(field.name())) {

@@ -29,6 +29,10 @@ record Versions(int lowest, int highest) {
         return lowest > highest;
     }
 
+    boolean isOpenEnded() {
+        return highest == OPEN_END;
+    }
+
     boolean contains(int version) {
         return version >= lowest && version <= highest;
     }
