@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
@@ -519,12 +520,16 @@ class ServerTest {
         return ranges;
     }
 
+    /// Returns the ranges that Kafka advertises, without the versions that are not implemented.
     private static Map<String, String> kafkaRanges(ApiMessageType.ListenerType listener) {
         Map<String, String> ranges = new TreeMap<>();
         for (ApiKeys key : ApiKeys.apisForListener(listener)) {
-            key.toApiVersionForApiResponse(false, listener)
-                    .ifPresent(api ->
-                            ranges.put(key.name(), api.minVersion() + "-" + api.maxVersion()));
+            if (ApiKey.of(key.id) instanceof ApiKey implemented) {
+                short highest = Apis.of(implemented).highestVersion();
+                key.toApiVersionForApiResponse(false, listener)
+                        .map(api -> api.minVersion() + "-" + Math.min(api.maxVersion(), highest))
+                        .ifPresent(range -> ranges.put(key.name(), range));
+            }
         }
         return ranges;
     }

@@ -21,9 +21,8 @@ public final class Api<Q extends Message, R extends Message> {
 
     /// @param lowestLegacy the lowest version of Kafka 3.9
     /// @param lowest the lowest version of the current Kafka release
-    /// @param highest the highest version, stable or not
-    /// @param highestStable the highest stable version
-    public record Versions(int lowestLegacy, int lowest, int highest, int highestStable) {}
+    /// @param highest the highest implemented version
+    public record Versions(int lowestLegacy, int lowest, int highest) {}
 
     /// Reads a message in a given version.
     ///
@@ -97,17 +96,19 @@ public final class Api<Q extends Message, R extends Message> {
         return (short) versions.lowest();
     }
 
-    /// The highest version that can be read and written, stable or not.
+    /// The highest version that a node advertises, accepts and sends, as stated in the generator's
+    /// `implemented-versions.txt`. The message classes follow Kafka's schemas and may have higher
+    /// versions.
     public short highestVersion() {
         return (short) versions.highest();
     }
 
-    /// The highest stable version, which is advertised by default.
+    /// The same as [#highestVersion], because only stable versions are implemented.
     public short highestStableVersion() {
-        return (short) versions.highestStable();
+        return highestVersion();
     }
 
-    /// Whether the current Kafka release has `version`.
+    /// Whether `version` is implemented and is not a legacy version.
     public boolean supports(int version) {
         return version >= versions.lowest() && version <= versions.highest();
     }

@@ -2,7 +2,8 @@ package dev.odradek.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/// The ID with which a request identifies its API. APIs that Kafka 4 removed are not listed.
+/// The ID with which a request identifies its API. Only implemented APIs are listed, so those that
+/// Kafka 4 removed are not.
 public enum ApiKey {
     PRODUCE(0),
     FETCH(1),

@@ -35,15 +35,6 @@ class MessageBytesTest {
         assertThat(messages()).hasSize(278);
     }
 
-    @Test
-    void everyApiKeyIsDefined() {
-        for (var type : org.apache.kafka.common.message.ApiMessageType.values()) {
-            if (type.lowestSupportedVersion() <= type.highestSupportedVersion(true)) {
-                assertThat(ApiKey.of(type.apiKey())).as(type.name).isNotNull();
-            }
-        }
-    }
-
     @ParameterizedTest
     @MethodSource("messages")
     void bytesMatchKafkaAndRoundTrip(MessagePair pair) {

@@ -13,23 +13,21 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/// Compares the protocol tables with Kafka's.
+/// Compares the protocol tables with Kafka's. [ImplementedVersionsTest] compares the highest
+/// versions.
 class ProtocolTablesTest {
 
     @Test
-    void apiNamesVersionsAndListenersMatchKafka() {
+    void apiNamesLowestVersionsAndListenersMatchKafka() {
         List<String> expected =
                 Arrays.stream(ApiKeys.values())
-                        .filter(key -> !key.messageType.listeners().isEmpty())
-                        .filter(key -> key.oldestVersion() <= key.latestVersion(true))
+                        .filter(key -> ApiKey.of(key.id) != null)
                         .map(key ->
-                                "%s %s %s-%s stable %s on %s"
+                                "%s %s from %s on %s"
                                         .formatted(
                                                 key.id,
                                                 key.name(),
                                                 key.messageType.lowestSupportedVersion(),
-                                                key.latestVersion(true),
-                                                key.latestVersion(false),
                                                 key.messageType.listeners().stream()
                                                         .map(Enum::name)
                                                         .sorted()
@@ -38,13 +36,11 @@ class ProtocolTablesTest {
 
         assertThat(Apis.all())
                 .extracting(api ->
-                        "%s %s %s-%s stable %s on %s"
+                        "%s %s from %s on %s"
                                 .formatted(
                                         api.key().id(),
                                         api.key(),
                                         api.lowestVersion(),
-                                        api.highestVersion(),
-                                        api.highestStableVersion(),
                                         api.listeners().stream().map(Enum::name).sorted().toList()))
                 .isEqualTo(expected);
     }

@@ -51,7 +51,7 @@ import org.openjdk.jmh.infra.Blackhole;
 @SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class OffsetCommitBenchmark extends PartBenchmark {
     private static final int GROUPS = 1024;
-    private static final short VERSION = OffsetCommitRequest.HIGHEST_VERSION;
+    private static final short VERSION = Apis.OFFSET_COMMIT.highestVersion();
     private static final Uuid TOPIC = new Uuid(0x1234_5678_9abc_def0L, 42);
     private static final long RETENTION_MS = 7L * 24 * 60 * 60 * 1000;
 

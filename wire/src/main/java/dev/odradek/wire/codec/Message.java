@@ -13,7 +13,8 @@ public interface Message {
     /// The lowest version that can be read and written.
     short lowestVersion();
 
-    /// The highest version that can be read and written.
+    /// The highest version that can be read and written. It follows Kafka's schema and may not be
+    /// implemented, so choose the version of a request with [dev.odradek.wire.Api#highestVersion].
     short highestVersion();
 
     /// Appends the message to the writer.

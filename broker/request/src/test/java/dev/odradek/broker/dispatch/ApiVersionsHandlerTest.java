@@ -139,6 +139,14 @@ class ApiVersionsHandlerTest {
                         .setAlterFeatureLevel0(version < 4)
                         .build();
         var data = response.data();
+        // ImplementedVersionsTest accounts for the APIs and versions that only Kafka has.
+        data.apiKeys().removeIf(api -> ApiKey.of(api.apiKey()) == null);
+        for (Api<?, ?> api : Apis.all()) {
+            var theirs = data.apiKeys().find(api.key().id());
+            if (theirs != null && theirs.maxVersion() > api.highestVersion()) {
+                theirs.setMaxVersion(api.highestVersion());
+            }
+        }
         if (version >= 4) {
             // Kafka lists features in hash map order.
             var keys = data.supportedFeatures();

@@ -18,7 +18,7 @@ public interface RequestHandler<Q extends Message, R extends Message> {
     Api<Q, R> api();
 
     /// The versions that are served; a request of another version closes its connection, as in
-    /// Apache Kafka. The default is every version that is stable in Kafka 4.3.1.
+    /// Apache Kafka. The default is every implemented version; see [Api#highestVersion].
     default ServedVersions versions() {
         return new ServedVersions(api().lowestVersion(), api().highestStableVersion());
     }

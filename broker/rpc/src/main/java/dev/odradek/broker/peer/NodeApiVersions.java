@@ -25,14 +25,15 @@ public final class NodeApiVersions {
 
     /// Returns the highest version that both nodes support.
     ///
-    /// @param cap the highest version that this node may use
+    /// @param cap the highest version that this node may use, if it implements that version
     /// @throws UnsupportedVersionException if the nodes have no version in common
     public short highest(Api<?, ?> api, short cap) {
         Range range = peerRanges.get(api.key());
         if (range == null) {
             throw new UnsupportedVersionException("the node does not support " + api);
         }
-        short highest = (short) Math.min(range.highest(), cap);
+        int ownHighest = Math.min(cap, api.highestVersion());
+        short highest = (short) Math.min(range.highest(), ownHighest);
         if (highest < Math.max(range.lowest(), api.lowestVersion())) {
             throw new UnsupportedVersionException(
                     "the node supports versions %d-%d of %s, and this node %d-%d"
@@ -41,7 +42,7 @@ public final class NodeApiVersions {
                                     range.highest(),
                                     api,
                                     api.lowestVersion(),
-                                    cap));
+                                    ownHighest));
         }
         return highest;
     }

@@ -84,7 +84,7 @@ final class RequestDowngrade {
     }
 
     private static <Q extends Message> Q copy(Api<Q, ?> api, Q request) {
-        short latest = request.highestVersion();
+        short latest = api.highestVersion();
         var writer = new MessageWriter(Unpooled.buffer());
         request.write(writer, latest);
         return api.readRequest(new MessageReader(writer.buffer()), latest);

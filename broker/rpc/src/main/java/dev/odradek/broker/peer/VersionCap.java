@@ -6,7 +6,7 @@ import dev.odradek.wire.Api;
 /// versions may be used only once all nodes support them.
 @FunctionalInterface
 public interface VersionCap {
-    /// Allows every stable version.
+    /// Allows every implemented version. All of these are stable in Kafka.
     VersionCap STABLE = Api::highestStableVersion;
 
     /// Called for each request, on the channel's event loop.

@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// Writes the class that lists every API.
+/// Writes the class that lists every implemented API.
 final class ApisSource {
 
     private ApisSource() {}
 
-    static String of(List<ApiPair> apis, String javaPackage, String kafkaRelease) {
+    static String of(
+            List<ApiPair> apis, VersionTable table, String javaPackage, String kafkaRelease) {
         JavaText out = new JavaText();
         out.line(
                 "// Generated from the requests and responses of Apache Kafka "
@@ -20,10 +21,10 @@ final class ApisSource {
         out.line("import dev.odradek.wire.ApiKey;");
         out.line("import java.util.List;");
         out.line("import java.util.Set;").line("");
-        out.line("/// Every API of the protocol.");
+        out.line("/// Every implemented API of the protocol.");
         out.open("public final class Apis").line("");
         for (ApiPair api : apis) {
-            constant(out, api);
+            constant(out, api, table.versions(api));
         }
         out.line("private static final List<Api<?, ?>> ALL =");
         out.continued("List.of(");
@@ -48,22 +49,20 @@ final class ApisSource {
         return out.toString();
     }
 
-    private static void constant(JavaText out, ApiPair api) {
+    private static void constant(JavaText out, ApiPair api, Versions implemented) {
         Schema request = api.request();
         Schema response = api.response();
-        int highest = request.versions().highest();
         out.line(
                 "public static final Api<%s, %s> %s ="
                         .formatted(request.name(), response.name(), api.constant()));
         out.continued("new Api<>(");
         out.continued("        ApiKey." + api.constant() + ",");
         out.continued(
-                "        new Api.Versions(%d, %d, %d, %d),"
+                "        new Api.Versions(%d, %d, %d),"
                         .formatted(
                                 request.versions().lowest(),
-                                request.lowestCurrentVersion(),
-                                highest,
-                                request.latestVersionUnstable() ? highest - 1 : highest));
+                                implemented.lowest(),
+                                implemented.highest()));
         out.continued("        " + headerVersions(request) + ",");
         out.continued("        " + headerVersions(response) + ",");
         out.continued(

@@ -34,7 +34,7 @@ public final class Generator {
         }
         List<Schema> schemas = readAll(Path.of(args[0]));
         OutputFolder output = new OutputFolder(Path.of(args[1]));
-        new Generator(args[2], output).writeAll(schemas, Overlay.load());
+        new Generator(args[2], output).writeAll(schemas, Overlay.load(), VersionTable.load());
         String version = args.length == 4 ? args[3] : "unreleased";
         output.write(WIRE, "BuildVersions", BuildVersionsSource.of(WIRE, version, args[2]));
         output.deleteOthers();
@@ -67,7 +67,8 @@ public final class Generator {
         return schemas;
     }
 
-    private void writeAll(List<Schema> schemas, Overlay overlay) throws IOException {
+    private void writeAll(List<Schema> schemas, Overlay overlay, VersionTable table)
+            throws IOException {
         for (Schema schema : schemas) {
             String home = packageOf(schema);
             output.write(home, schema.name(), MessageSource.of(schema, home, kafkaRelease));
@@ -75,11 +76,12 @@ public final class Generator {
         checkHeaders(schemas, "request", "RequestHeader");
         checkHeaders(schemas, "response", "ResponseHeader");
         List<ApiPair> apis = ApiPair.pairs(schemas);
-        output.write(MESSAGES, "Apis", ApisSource.of(apis, MESSAGES, kafkaRelease));
+        List<ApiPair> implemented = table.implemented(apis);
+        output.write(MESSAGES, "Apis", ApisSource.of(implemented, table, MESSAGES, kafkaRelease));
         output.write(
                 MESSAGES,
                 "ErrorReplies",
-                ErrorRepliesSource.of(apis, overlay, MESSAGES, kafkaRelease));
+                ErrorRepliesSource.of(implemented, overlay, MESSAGES, kafkaRelease));
         for (ApiPair api : apis) {
             for (Schema schema : List.of(api.request(), api.response())) {
                 output.write(

@@ -145,7 +145,9 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
             case Rejected(String reason) -> {
                 CreateTopicsResponse response =
                         Apis.CREATE_TOPICS.errorReply(
-                                request, request.highestVersion(), ErrorCode.POLICY_VIOLATION);
+                                request,
+                                Apis.CREATE_TOPICS.highestVersion(),
+                                ErrorCode.POLICY_VIOLATION);
                 response.topics().forEach(topic -> topic.errorMessage(reason));
                 onResponse.accept(response);
             }
