@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source: Kafka 4.3.1 ConsumerProtocol.
 public final class EmbeddedProtocol {
+    /// The highest implemented version of subscriptions and assignments. Kafka's schemas may define
+    /// higher ones.
+    private static final short HIGHEST_VERSION = 3;
+
     private EmbeddedProtocol() {}
 
     private interface Read<M> {
@@ -33,18 +37,12 @@ public final class EmbeddedProtocol {
 
     /// @return the subscription, or null if the bytes are malformed
     static @Nullable ConsumerProtocolSubscription subscription(byte[] bytes) {
-        return read(
-                bytes,
-                ConsumerProtocolSubscription.HIGHEST_VERSION,
-                ConsumerProtocolSubscription::read);
+        return read(bytes, HIGHEST_VERSION, ConsumerProtocolSubscription::read);
     }
 
     /// @return the assignment, or null if the bytes are malformed
     public static @Nullable ConsumerProtocolAssignment assignment(byte[] bytes) {
-        return read(
-                bytes,
-                ConsumerProtocolAssignment.HIGHEST_VERSION,
-                ConsumerProtocolAssignment::read);
+        return read(bytes, HIGHEST_VERSION, ConsumerProtocolAssignment::read);
     }
 
     private static <M> @Nullable M read(byte[] bytes, short highestVersion, Read<M> read) {
@@ -99,10 +97,7 @@ public final class EmbeddedProtocol {
                 subscription.length < Short.BYTES
                         ? 0
                         : Unpooled.wrappedBuffer(subscription).getShort(0);
-        short version =
-                (short)
-                        Math.clamp(
-                                subscriptionVersion, 0, ConsumerProtocolAssignment.HIGHEST_VERSION);
+        short version = (short) Math.clamp(subscriptionVersion, 0, HIGHEST_VERSION);
         var writer = new MessageWriter(Unpooled.buffer());
         writer.writeShort(version);
         new ConsumerProtocolAssignment()

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class VersionedRecordCodec implements RecordCodec {
     private static final int TYPICAL_BYTES = 128;
 
+    /// The version of every key. A key does not store its version, so the version cannot change.
+    private static final short KEY_VERSION = 0;
+
     /// Reads the part of a key after the type.
     ///
     /// @return the key, or null if the type is unknown
@@ -35,7 +38,7 @@ public abstract class VersionedRecordCodec implements RecordCodec {
         Message key = record.key();
         Message value = record.value();
         return new EncodedRecord(
-                prefixed(key.apiKey(), key, key.highestVersion()),
+                prefixed(key.apiKey(), key, KEY_VERSION),
                 value == null
                         ? null
                         : prefixed(record.valueVersion(), value, record.valueVersion()));

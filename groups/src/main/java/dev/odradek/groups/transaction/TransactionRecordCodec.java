@@ -3,7 +3,6 @@ package dev.odradek.groups.transaction;
 import dev.odradek.groups.shard.VersionedRecordCodec;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
-import dev.odradek.wire.coordinator.TransactionLogValue;
 import dev.odradek.wire.coordinator.TransactionRecords;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// than this release supports are skipped, as in Kafka 4.3.1 TransactionLog.
 public final class TransactionRecordCodec extends VersionedRecordCodec {
     public static final TransactionRecordCodec INSTANCE = new TransactionRecordCodec();
+
+    /// The highest implemented version of a value. Kafka's schema may define higher ones.
+    private static final short HIGHEST_VALUE_VERSION = 1;
 
     private TransactionRecordCodec() {}
 
@@ -21,7 +23,7 @@ public final class TransactionRecordCodec extends VersionedRecordCodec {
 
     @Override
     protected @Nullable Message readValue(MessageReader reader, short type, short version) {
-        return version > TransactionLogValue.HIGHEST_VERSION
+        return version > HIGHEST_VALUE_VERSION
                 ? null
                 : TransactionRecords.readValue(reader, type, version);
     }

@@ -13,16 +13,20 @@ import io.netty.buffer.Unpooled;
 ///
 /// Source: KIP-590; Kafka 4.3.1 DefaultKafkaPrincipalBuilder.
 final class ForwardedPrincipal {
+    /// The version that is written. It is not negotiated, so every controller must be able to read
+    /// it.
+    private static final short VERSION = 0;
+
     private ForwardedPrincipal() {}
 
     static byte[] write(Principal principal) {
         var writer = new MessageWriter(Unpooled.buffer());
-        writer.writeShort(DefaultPrincipalData.HIGHEST_VERSION);
+        writer.writeShort(VERSION);
         new DefaultPrincipalData()
                 .type(principal.type())
                 .name(principal.name())
                 .tokenAuthenticated(principal.isByToken())
-                .write(writer, DefaultPrincipalData.HIGHEST_VERSION);
+                .write(writer, VERSION);
         return ByteBufUtil.getBytes(writer.buffer());
     }
 

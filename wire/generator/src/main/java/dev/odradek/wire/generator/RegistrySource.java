@@ -41,15 +41,15 @@ final class RegistrySource {
         out.line("/// Reads keys and values by the type at the start of a record's key.");
         out.open("public final class " + name).line("");
         out.line("private " + name + "() {}").line("");
-        out.line("/// Reads the part of a key that follows the type.");
+        out.line("/// Reads the part of a key that follows the type. Keys have only version 0.");
         out.line("///");
         out.line("/// @return null if the type is not known");
         out.open("public static @Nullable Message readKey(MessageReader reader, short type)");
         out.open("return switch (type)");
         for (Schema key : keys) {
             out.line(
-                    "case %s.API_KEY -> %s.read(reader, %s.HIGHEST_VERSION);"
-                            .formatted(key.name(), key.name(), key.name()));
+                    "case %s.API_KEY -> %s.read(reader, (short) 0);"
+                            .formatted(key.name(), key.name()));
         }
         out.line("default -> null;");
         out.closeWith("};");
