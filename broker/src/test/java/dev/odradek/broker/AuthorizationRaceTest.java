@@ -220,7 +220,7 @@ class AuthorizationRaceTest {
         return rows().filter(row ->
                 apis.contains(row.api())
                         && row.type() == ResourceType.TOPIC
-                        && row.version() == row.api().highestStableVersion());
+                        && row.version() == row.api().highestVersion());
     }
 
     @ParameterizedTest

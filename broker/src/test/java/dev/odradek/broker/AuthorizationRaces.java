@@ -293,8 +293,8 @@ final class AuthorizationRaces {
     /// the API has them.
     private void rejected(AclOperation denied, ResourceType type, Api<?, ?>... apis) {
         for (Api<?, ?> api : apis) {
-            add(api, api.highestStableVersion(), denied, type, Outcome.REJECTED, AS_IS);
-            if (api.lowestVersion() < api.highestStableVersion()) {
+            add(api, api.highestVersion(), denied, type, Outcome.REJECTED, AS_IS);
+            if (api.lowestVersion() < api.highestVersion()) {
                 add(api, api.lowestVersion(), denied, type, Outcome.REJECTED, AS_IS);
             }
         }
@@ -305,7 +305,7 @@ final class AuthorizationRaces {
             rows.add(
                     new Row(
                             api,
-                            api.highestStableVersion(),
+                            api.highestVersion(),
                             atController,
                             ALL,
                             CLUSTER,

@@ -118,7 +118,7 @@ class MetadataLimitTest {
         var response = new AtomicReference<R>();
         var context =
                 new ControllerContext(
-                        api.highestStableVersion(), new Principal("User", user), "", true, false);
+                        api.highestVersion(), new Principal("User", user), "", true, false);
         cluster.controller.submit(api, context.limitedTo(LIMIT_BYTES), request, response::set);
         cluster.settle();
         return requireNonNull(response.get());

@@ -271,7 +271,7 @@ public final class TestCluster {
     }
 
     public <Q extends Message, R extends Message> R call(Api<Q, R> api, Q request) {
-        R response = submit(api, api.highestStableVersion(), request).get();
+        R response = submit(api, api.highestVersion(), request).get();
         if (response == null) {
             throw new AssertionError("No response to " + api);
         }
@@ -282,7 +282,7 @@ public final class TestCluster {
     public <Q extends Message, R extends Message> R callLocally(Api<Q, R> api, Q request) {
         var response = new AtomicReference<@Nullable R>();
         controller.submit(
-                api, ControllerContext.local(api.highestStableVersion()), request, response::set);
+                api, ControllerContext.local(api.highestVersion()), request, response::set);
         settle();
         return Objects.requireNonNull(response.get());
     }

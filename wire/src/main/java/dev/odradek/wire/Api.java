@@ -103,11 +103,6 @@ public final class Api<Q extends Message, R extends Message> {
         return (short) versions.highest();
     }
 
-    /// The same as [#highestVersion], because only stable versions are implemented.
-    public short highestStableVersion() {
-        return highestVersion();
-    }
-
     /// Whether `version` is implemented and is not a legacy version.
     public boolean supports(int version) {
         return version >= versions.lowest() && version <= versions.highest();

@@ -45,7 +45,7 @@ final class Frames {
         var header =
                 new RequestHeader()
                         .requestApiKey(api.key().id())
-                        .requestApiVersion(api.highestStableVersion())
+                        .requestApiVersion(api.highestVersion())
                         .correlationId(0)
                         .clientId("odradek-benchmark");
         ByteBuf bytes = Unpooled.buffer();
@@ -64,7 +64,7 @@ final class Frames {
 
     /// Decodes a response without its size prefix. Records are not copied out of the buffer.
     static <R extends Message> R response(Api<?, R> api, ByteBuf body) {
-        short version = api.highestStableVersion();
+        short version = api.highestVersion();
         var reader = new MessageReader(body);
         ResponseFrames.readHeader(reader, api, version);
         return api.readResponse(reader, version);

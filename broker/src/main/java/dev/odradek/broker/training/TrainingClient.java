@@ -33,7 +33,7 @@ final class TrainingClient implements AutoCloseable {
 
     /// Sends `request` and waits for its response.
     <Q extends Message, R extends Message> R call(Api<Q, R> api, Q request) throws IOException {
-        short version = api.highestStableVersion();
+        short version = api.highestVersion();
         var header =
                 new RequestHeader()
                         .requestApiKey(api.key().id())

@@ -140,12 +140,10 @@ class SentRequestsHeapTest {
         var round = new ArrayList<Series>();
         Set<String> known = new HashSet<>();
         boolean hasSucceeded = false;
-        for (int version = api.highestStableVersion();
-                version >= api.lowestLegacyVersion();
-                version--) {
+        for (int version = api.highestVersion(); version >= api.lowestLegacyVersion(); version--) {
             var shape = new RequestShape(api, version, tenant.ordinary());
             var repeated = new ArrayList<Series>();
-            if (version == api.highestStableVersion() && api.key() != ApiKey.DELETE_TOPICS) {
+            if (version == api.highestVersion() && api.key() != ApiKey.DELETE_TOPICS) {
                 repeated.add(new Series(shape, Stretch.NONE, REPETITIONS, true));
             }
             for (Key key : shape.keys()) {

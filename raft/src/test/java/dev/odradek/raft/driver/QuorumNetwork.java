@@ -170,7 +170,7 @@ final class QuorumNetwork {
 
     private <Q extends Message, R extends Message> void call(
             Api<Q, R> api, Q request, Handler<Q, R> handler, Exchange exchange) {
-        short version = api.highestStableVersion();
+        short version = api.highestVersion();
         Q copy = api.readRequest(new MessageReader(bytes(request, version)), version);
         handler.handle(
                 copy,

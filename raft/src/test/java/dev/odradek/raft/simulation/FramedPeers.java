@@ -61,7 +61,7 @@ final class FramedPeers implements QuorumPeers {
 
         void send(Message request, Consumer<Outcome> onDone) {
             Api<?, ?> api = QuorumApis.of(request);
-            short version = api.highestStableVersion();
+            short version = api.highestVersion();
             int id = ++correlationIds;
             var header =
                     new RequestHeader()

@@ -93,7 +93,7 @@ class BrokerPollerTest {
                 RequestBuilder<Q> request,
                 int timeoutMs,
                 Consumer<PeerOutcome<R>> onDone) {
-            short version = api.highestStableVersion();
+            short version = api.highestVersion();
             Message response =
                     request.build(version) instanceof ListOffsetsRequest offsets
                             ? listOffsets(offsets)

@@ -79,7 +79,7 @@ public final class ControllerClient implements BrokerLifecycle.Controller {
             Api<Q, R> api, Q request, Consumer<R> onResponse) {
         channel.send(
                 api,
-                ControllerContext.local(api.highestStableVersion()),
+                ControllerContext.local(api.highestVersion()),
                 request,
                 response -> {
                     try {

@@ -123,7 +123,7 @@ class OlderControllerTest {
                         ListenerRole.BROKER,
                         InetAddress.getLoopbackAddress(),
                         loop);
-        var origin = new RequestContext(api.highestStableVersion(), 77, "admin", 0, connection);
+        var origin = new RequestContext(api.highestVersion(), 77, "admin", 0, connection);
         var channel =
                 new PeerChannels(peers, clock, 1)
                         .channel("forwarding", new PeerAddress("127.0.0.1", 9093));

@@ -67,7 +67,7 @@ final class BalancerRoutes {
                 .get()
                 .send(
                         api,
-                        ControllerContext.local(api.highestStableVersion()),
+                        ControllerContext.local(api.highestVersion()),
                         report.request(),
                         response -> {
                             pending.release();

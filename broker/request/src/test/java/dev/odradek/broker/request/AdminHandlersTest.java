@@ -121,7 +121,7 @@ class AdminHandlersTest {
 
     private <Q extends Message, R extends Message> R call(
             RequestHandler<Q, R> handler, Q request, ListenerRole role) {
-        return call(handler, request, role, handler.api().highestStableVersion());
+        return call(handler, request, role, handler.api().highestVersion());
     }
 
     private <Q extends Message, R extends Message> R call(

@@ -20,7 +20,7 @@ public interface RequestHandler<Q extends Message, R extends Message> {
     /// The versions that are served; a request of another version closes its connection, as in
     /// Apache Kafka. The default is every implemented version; see [Api#highestVersion].
     default ServedVersions versions() {
-        return new ServedVersions(api().lowestVersion(), api().highestStableVersion());
+        return new ServedVersions(api().lowestVersion(), api().highestVersion());
     }
 
     /// The versions advertised in ApiVersions.

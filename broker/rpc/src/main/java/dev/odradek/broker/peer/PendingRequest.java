@@ -56,7 +56,7 @@ final class PendingRequest<Q extends Message, R extends Message> {
         version = negotiated;
         correlationId = requests.nextCorrelationId();
         Message message = request.build(negotiated, peer);
-        if (negotiated < api.highestStableVersion()) {
+        if (negotiated < api.highestVersion()) {
             message = RequestDowngrade.to(negotiated, message);
         }
         return requests.write(api, negotiated, correlationId, message);

@@ -7,7 +7,7 @@ import dev.odradek.wire.Api;
 @FunctionalInterface
 public interface VersionCap {
     /// Allows every implemented version. All of these are stable in Kafka.
-    VersionCap STABLE = Api::highestStableVersion;
+    VersionCap STABLE = Api::highestVersion;
 
     /// Called for each request, on the channel's event loop.
     short highest(Api<?, ?> api);

@@ -21,7 +21,7 @@ final class VersionNegotiation {
 
     private final RequestWriter requests;
     private int correlationId;
-    private short version = API.highestStableVersion();
+    private short version = API.highestVersion();
 
     VersionNegotiation(RequestWriter requests) {
         this.requests = requests;

@@ -47,7 +47,7 @@ class OlderPeerFieldsTest {
     @Test
     void everyFieldThatSomeReleaseLacksIsDeclared() throws Exception {
         for (ApiKey key : ApiKey.values()) {
-            short latest = Apis.of(key).highestStableVersion();
+            short latest = Apis.of(key).highestVersion();
             int oldest = highestVersions(key).min().orElseThrow();
             List<Integer> versions = IntStream.rangeClosed(oldest, latest).boxed().toList();
             for (String direction : List.of("Request", "Response")) {

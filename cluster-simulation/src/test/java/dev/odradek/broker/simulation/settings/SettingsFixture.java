@@ -281,7 +281,7 @@ public abstract class SettingsFixture {
 
     /// Sends a request in its newest version, and waits for the response.
     public <Q extends Message, R extends Message> R call(int nodeId, Api<Q, R> api, Q request) {
-        return call(nodeId, api, api.highestStableVersion(), request);
+        return call(nodeId, api, api.highestVersion(), request);
     }
 
     public <Q extends Message, R extends Message> R call(

@@ -96,7 +96,7 @@ public record ConsolePermissions(Authorization authorization) {
                         authorization.check(
                                 ListenerRole.BROKER,
                                 api,
-                                user.context(api.highestStableVersion()),
+                                user.context(api.highestVersion()),
                                 request));
     }
 

@@ -184,7 +184,7 @@ public final class NodeRequests {
         Charge charge =
                 node.dispatcher()
                         .quotas()
-                        .begin(user.context(Apis.FETCH.highestStableVersion()), request, 0);
+                        .begin(user.context(Apis.FETCH.highestVersion()), request, 0);
         charge.handled();
         return charge;
     }

@@ -149,7 +149,7 @@ record ControllerPoll(ConsoleNode node) {
                         result.complete(
                                 api.errorReply(
                                         request,
-                                        api.highestStableVersion(),
+                                        api.highestVersion(),
                                         ErrorCode.UNSUPPORTED_VERSION));
                     } else {
                         result.completeExceptionally(

@@ -74,7 +74,7 @@ final class LeaderReads {
     }
 
     private static short version(Api<?, ?> api) {
-        return api.equals(Apis.FETCH) ? FETCH_VERSION : api.highestStableVersion();
+        return api.equals(Apis.FETCH) ? FETCH_VERSION : api.highestVersion();
     }
 
     private FetchRequest request(ReadSource source, List<RecordRead> reads) {

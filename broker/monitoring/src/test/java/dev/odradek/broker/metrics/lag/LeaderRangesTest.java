@@ -47,7 +47,7 @@ class LeaderRangesTest {
                 RequestBuilder<Q> builder,
                 int timeoutMs,
                 Consumer<PeerOutcome<R>> onDone) {
-            short version = api.highestStableVersion();
+            short version = api.highestVersion();
             Q request = builder.build(version);
             requests.add((ListOffsetsRequest) request);
             R response = api.errorReply(request, version, ErrorCode.TOPIC_AUTHORIZATION_FAILED);

@@ -49,7 +49,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     /// is above 2 does not support its compression codecs, so version 0 is advertised even if
     /// `odradek.legacy.requests` is false. Source: KAFKA-18659.
     public static final ServedVersions ADVERTISED =
-            ServedVersions.of(0, Apis.PRODUCE.highestStableVersion());
+            ServedVersions.of(0, Apis.PRODUCE.highestVersion());
 
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(ProduceHandler.class));
     private static final VerificationStart NOT_NEEDED = new VerificationStart.NotNeeded();

@@ -66,7 +66,7 @@ class LoggerHandlersTest {
             RequestHandler<Q, R> handler, Q request, ListenerRole role) {
         var tasks = new SimTasks(new SimClock(), new Random(1));
         return new TestConnection(tasks, role)
-                .call(handler, handler.api().highestStableVersion(), request);
+                .call(handler, handler.api().highestVersion(), request);
     }
 
     private static AlterConfigsResource change(

@@ -132,7 +132,7 @@ final class SaslAuthenticator implements Authenticator {
         if (key == ApiKey.API_VERSIONS.id() && (state == State.NEW || wasSoftwareRejected())) {
             hasSentSoftware = AuthenticationRequest.version(frame) >= FIRST_VERSION_WITH_SOFTWARE;
             // After an unsupported version, the client sends ApiVersions again.
-            if (AuthenticationRequest.version(frame) <= Apis.API_VERSIONS.highestStableVersion()) {
+            if (AuthenticationRequest.version(frame) <= Apis.API_VERSIONS.highestVersion()) {
                 state = State.HANDSHAKE;
             }
             return false;

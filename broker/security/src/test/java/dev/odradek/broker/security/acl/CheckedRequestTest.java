@@ -66,7 +66,7 @@ class CheckedRequestTest {
         var checked =
                 new CheckedRequest<>(
                         Apis.DESCRIBE_GROUPS,
-                        Apis.DESCRIBE_GROUPS.highestStableVersion(),
+                        Apis.DESCRIBE_GROUPS.highestVersion(),
                         request,
                         DENY_ALL,
                         new Client(

@@ -65,7 +65,7 @@ public final class MirrorClients {
         this.random = cluster.newRandom();
         this.client =
                 cluster.newClient(
-                        api -> api.key() == ApiKey.OFFSET_FETCH ? 7 : api.highestStableVersion());
+                        api -> api.key() == ApiKey.OFFSET_FETCH ? 7 : api.highestVersion());
         this.coordinators = new CoordinatorClient(client);
     }
 

@@ -93,9 +93,7 @@ public final class SourceBroker implements SimAcceptor {
     }
 
     private short highestVersion(Api<?, ?> api) {
-        return isOld
-                ? KAFKA_2_1.getOrDefault(api.key(), -1).shortValue()
-                : api.highestStableVersion();
+        return isOld ? KAFKA_2_1.getOrDefault(api.key(), -1).shortValue() : api.highestVersion();
     }
 
     private ApiVersionsResponse apiVersions() {

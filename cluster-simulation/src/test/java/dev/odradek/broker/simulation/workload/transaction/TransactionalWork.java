@@ -72,7 +72,7 @@ public final class TransactionalWork {
                     case PRODUCE -> 11;
                     default -> Short.MAX_VALUE;
                 };
-        return (short) Math.min(highest, api.highestStableVersion());
+        return (short) Math.min(highest, api.highestVersion());
     }
 
     /// Returns the history that must receive what a `read_committed` consumer reads.

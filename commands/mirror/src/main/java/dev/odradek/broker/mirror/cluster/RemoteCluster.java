@@ -69,7 +69,7 @@ public final class RemoteCluster implements AutoCloseable {
                     switch (api.key()) {
                         case OFFSET_FETCH, OFFSET_COMMIT -> 9;
                         case PRODUCE, FETCH -> 12;
-                        default -> api.highestStableVersion();
+                        default -> api.highestVersion();
                     };
 
     private final boolean isSource;

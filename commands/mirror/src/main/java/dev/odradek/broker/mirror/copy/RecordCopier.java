@@ -55,7 +55,7 @@ public final class RecordCopier implements AutoCloseable {
 
     private static final List<Call> CALLS = List.of(Call.values());
     private static final VersionCap WITHOUT_TOPIC_IDS =
-            api -> api.key() == ApiKey.FETCH ? 12 : api.highestStableVersion();
+            api -> api.key() == ApiKey.FETCH ? 12 : api.highestVersion();
 
     private record Destination(Call call, PeerAddress broker, boolean hasTopicIds) {
         static Destination of(Call call, PartitionCopy copy) {

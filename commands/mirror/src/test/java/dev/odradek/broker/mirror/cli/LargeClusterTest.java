@@ -204,7 +204,7 @@ class LargeClusterTest {
                                                                         Math.min(
                                                                                 12,
                                                                                 api
-                                                                                        .highestStableVersion()))));
+                                                                                        .highestVersion()))));
         return new BlockingCluster(remote, Path.of("client.properties"));
     }
 

@@ -244,7 +244,7 @@ final class FakeBrokers {
                                 () -> onDone.accept(new PeerOutcome.Failed<>(false, "timed out")));
                 return;
             }
-            short version = isSource ? versionOfKafka21(api) : api.highestStableVersion();
+            short version = isSource ? versionOfKafka21(api) : api.highestVersion();
             Q request = builder.build(version);
             request.write(new MessageWriter(Unpooled.buffer()), version);
             var _ =
