@@ -176,6 +176,21 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
         return changes.stream().skip(last + 1L).allMatch(each -> each.state.isPrepared());
     }
 
+    /// Whether the coordinator has an unfinished transaction in a producer epoch that includes a
+    /// partition.
+    boolean isInProgress(short epoch, TopicPartition partition) {
+        List<Attempt> attempts = attemptsIn(epoch);
+        if (attempts.isEmpty()) {
+            // Compaction may have left only the transaction's PrepareCommit or PrepareAbort record.
+            return changes.size() == 1
+                    && epoch() >= epoch
+                    && epoch() <= epoch + 1
+                    && changes.getFirst().listed().contains(partition);
+        }
+        return isInProgress(attempts.getLast())
+                && attempts.getLast().additionOf(partition).isPresent();
+    }
+
     /// Returns the latest producer epoch, or -1 if there is none.
     int epoch() {
         return changes.isEmpty() ? -1 : changes.getLast().epoch;

@@ -76,7 +76,7 @@ final class HangingRules {
         this.subject = subject;
         this.history = history;
         this.epoch = subject.producer.epoch();
-        this.trustsClock = usesTimestamps && history.isInTimeOrder();
+        this.trustsClock = trustsClock(history, usesTimestamps);
         this.attempts = history.attemptsIn(epoch);
         this.own = attempts.stream().filter(this::mayBeOwn).findFirst().orElse(null);
         this.isIdentified = own != null && (own.bumpsEpochs() || followsPreviousMarker(own));
@@ -132,15 +132,29 @@ final class HangingRules {
     }
 
     /// Whether earlier records of the coordinator cannot change the verdict.
-    boolean hasEnoughHistory() {
-        return (!trustsClock && attempts.size() > 1 && isInProgress())
+    static boolean hasEnoughHistory(
+            Subject subject, CoordinatorHistory history, boolean usesTimestamps) {
+        short epoch = subject.producer.epoch();
+        return (!trustsClock(history, usesTimestamps)
+                        && history.attemptsIn(epoch).size() > 1
+                        && history.isInProgress(epoch, subject.partition))
                 || CoordinatorHistory.reachBack(
                         history.changes(), epoch, subject.sinceMs() - SKEW_MS);
     }
 
+    private static boolean trustsClock(CoordinatorHistory history, boolean usesTimestamps) {
+        return usesTimestamps && history.isInTimeOrder();
+    }
+
+    /// Whether the coordinator's log shows a later producer epoch than the open transaction has, so
+    /// that the producer can no longer commit that transaction.
+    boolean isFenced() {
+        return history.epoch() > epoch;
+    }
+
     /// Returns the verdict, or null if the markers of other partitions are needed.
     @Nullable Verdict byCoordinator() {
-        if (isInProgress() && !isOverrulable()) {
+        if (history.isInProgress(epoch, subject.partition) && !isOverrulable()) {
             return new Verdict.Known(history.epoch());
         }
         if (own == null || !isIdentified) {
@@ -153,19 +167,6 @@ final class HangingRules {
         }
         // With epoch bumps, the check of its abort marker is early enough.
         return own.bumpsEpochs() ? new Verdict.Known(epoch) : null;
-    }
-
-    /// Whether the coordinator has a transaction of this epoch in progress with this partition.
-    private boolean isInProgress() {
-        if (attempts.isEmpty()) {
-            // Compaction may have left only its decision.
-            return history.changes().size() == 1
-                    && history.epoch() >= epoch
-                    && history.epoch() <= epoch + 1
-                    && history.changes().getFirst().listed().contains(subject.partition);
-        }
-        return history.isInProgress(attempts.getLast())
-                && attempts.getLast().additionOf(subject.partition).isPresent();
     }
 
     private boolean isOverrulable() {
@@ -286,8 +287,8 @@ final class HangingRules {
         return ending.coordinatorEpoch() >= history.coordinatorEpochAfter(epoch)
                 && attempts.stream()
                         .noneMatch(each ->
-                                each.decision() instanceof Change decision
-                                        && decision.commits()
+                                each.commits()
+                                        && each.decision() instanceof Change decision
                                         && decision.coordinatorEpoch()
                                                 == ending.coordinatorEpoch());
     }

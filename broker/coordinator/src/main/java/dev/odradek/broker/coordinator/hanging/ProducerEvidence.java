@@ -84,7 +84,16 @@ final class ProducerEvidence {
     }
 
     /// @param checked the partitions of all subjects
-    CompletableFuture<CoordinatorHistory> historyOf(
+    CompletableFuture<HangingRules> rulesFor(
+            Subject subject,
+            @Nullable CoordinatorView view,
+            Set<TopicPartition> checked,
+            boolean usesTimestamps) {
+        return historyOf(subject, view, checked, usesTimestamps)
+                .thenApply(history -> new HangingRules(subject, history, usesTimestamps));
+    }
+
+    private CompletableFuture<CoordinatorHistory> historyOf(
             Subject subject,
             @Nullable CoordinatorView view,
             Set<TopicPartition> checked,
@@ -104,11 +113,10 @@ final class ProducerEvidence {
                                     CoordinatorHistory.extract(view, checked, batch, found));
         }
         return changes.readUntil(found ->
-                        new HangingRules(
-                                        subject,
-                                        new CoordinatorHistory(found, coordinatorEpoch),
-                                        usesTimestamps)
-                                .hasEnoughHistory())
+                        HangingRules.hasEnoughHistory(
+                                subject,
+                                new CoordinatorHistory(found, coordinatorEpoch),
+                                usesTimestamps))
                 .thenApply(found -> new CoordinatorHistory(found, coordinatorEpoch));
     }
 

@@ -58,9 +58,7 @@ final class Resolution {
     }
 
     /// A transaction that its coordinator's log does not decide.
-    ///
-    /// @param isFenced whether that log shows a later producer epoch
-    private record Undecided(OpenTransaction open, HangingRules rules, boolean isFenced) {}
+    private record Undecided(OpenTransaction open, HangingRules rules) {}
 
     private final ClusterInquiry inquiry;
     private final TransactionHolds holds;
@@ -135,22 +133,15 @@ final class Resolution {
         Set<TopicPartition> checked = partitionsOf(open);
         ProducerEvidence logs = evidenceOf(open);
         return logs.subjectOf(open, limits)
-                .thenCompose(subject ->
-                        logs.historyOf(subject, view, checked, holds.usesTimestamps())
-                                .thenAccept(history -> {
-                                    var rules =
-                                            new HangingRules(
-                                                    subject, history, holds.usesTimestamps());
-                                    if (rules.byCoordinator() instanceof Verdict verdict) {
-                                        apply(open, verdict);
-                                    } else {
-                                        undecided.add(
-                                                new Undecided(
-                                                        open,
-                                                        rules,
-                                                        history.epoch() > open.producer().epoch()));
-                                    }
-                                }));
+                .thenCompose(
+                        subject -> logs.rulesFor(subject, view, checked, holds.usesTimestamps()))
+                .thenAccept(rules -> {
+                    if (rules.byCoordinator() instanceof Verdict verdict) {
+                        apply(open, verdict);
+                    } else {
+                        undecided.add(new Undecided(open, rules));
+                    }
+                });
     }
 
     private CompletableFuture<Void> searchMarkers(
@@ -162,7 +153,7 @@ final class Resolution {
                 .thenCompose(found -> {
                     found.failures.putAll(states.failures());
                     Verdict verdict = judge(each, found);
-                    if (verdict instanceof Verdict.Forgotten && !each.isFenced) {
+                    if (verdict instanceof Verdict.Forgotten && !each.rules.isFenced()) {
                         return fence(open, Objects.requireNonNull(viewOf(open)));
                     }
                     apply(open, verdict);
