@@ -342,6 +342,24 @@ class ClassicGroupTest {
     }
 
     @Test
+    void rejoiningStaticLeaderWaitsForARebalanceThatChangesTheProtocol() {
+        var a = scenario.join(joinRequest("", "one", "range", "y"), 9);
+        var b = scenario.join(joinRequest("", "two", "range", "y"), 9);
+        scenario.advance(2 * INITIAL_DELAY_MS);
+        assertThat(scenario.sync(a.get().memberId(), 1).get().errorCode()).isZero();
+        scenario.setAutoCommit(false);
+        var rejoined = scenario.join(joinRequest("", "one", "range", "y"), 9);
+        scenario.join(joinRequest("", "three", "y"), 9);
+
+        scenario.setAutoCommit(true);
+        scenario.join(joinRequest(b.get().memberId(), "two", "range", "y"), 9);
+
+        assertThat(rejoined.get().generationId()).isEqualTo(2);
+        assertThat(rejoined.get().protocolName()).isEqualTo("y");
+        assertThat(rejoined.get().members()).hasSize(3);
+    }
+
+    @Test
     void staticLeaderOnOldVersionGetsItsOldIdAsLeader() {
         CapturedResponse<JoinGroupResponse> a = scenario.joinStatic("", "one");
         scenario.advance(INITIAL_DELAY_MS);

@@ -382,6 +382,11 @@ public final class ClassicGroup implements Group {
         return false;
     }
 
+    /// Returns whether all members support the protocol of the current generation.
+    boolean allSupportProtocol() {
+        return membersByProtocol.getOrDefault(protocolName, 0) == members.size();
+    }
+
     /// Returns the protocol with the most votes among those that all members support. On a tie, the
     /// protocol that was voted for first wins.
     String selectProtocol() {

@@ -286,6 +286,11 @@ public final class JoinGroup {
                         }
                     } else if (join.client().apiVersion() >= SKIP_ASSIGNMENT_SINCE) {
                         boolean isLeader = group.isLeader(member.memberId());
+                        if (isLeader && !group.allSupportProtocol()) {
+                            // A member has joined during the write, and has no metadata for the
+                            // leader's member list. The rebalance that it started responds.
+                            return;
+                        }
                         Rebalances.respondToJoin(
                                 group,
                                 member,
