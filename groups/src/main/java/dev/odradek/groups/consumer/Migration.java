@@ -116,8 +116,9 @@ final class Migration {
     ConsumerGroup upgrade(ClassicGroup from, TopicsView topics, CoordinatorResult result) {
         String groupId = from.groupId();
         int epoch = from.generation();
-        String protocol = from.commonProtocol();
         List<MemberSnapshot> memberships = from.memberships();
+        // All members may have left during the group's first rebalance.
+        String protocol = memberships.isEmpty() ? "" : from.commonProtocol();
         classic.removeForConversion(from, result);
         var members = new ArrayList<ConsumerMember>();
         for (MemberSnapshot membership : memberships) {

@@ -359,6 +359,18 @@ class ConsumerGroupTest {
     }
 
     @Test
+    void upgradesAClassicGroupWhoseMembersLeftDuringItsFirstRebalance() {
+        scenario.join(classic("", "one"), 9);
+        scenario.leave("", "one");
+
+        var joined = send(joinRequest("m"));
+        scenario.advance(GroupScenario.INITIAL_DELAY_MS);
+
+        assertThat(joined.get().errorCode()).isZero();
+        assertThat(scenario.list(List.of(), List.of("consumer"))).hasSize(1);
+    }
+
+    @Test
     void readsClassicSubscriptionOnlyAfterTheMemberHasItsId() {
         send(joinRequest("m")).get();
         JoinGroupRequest unreadable = classic("", null);
