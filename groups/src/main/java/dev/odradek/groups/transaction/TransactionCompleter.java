@@ -104,6 +104,14 @@ final class TransactionCompleter {
             return;
         }
         TransactionMetadata prepared = completion.prepared;
+        // A marker cannot be taken back, and one for an earlier transaction could end a later one.
+        TransactionMetadata current = transactions.get(transactionalId);
+        Invariant.check(
+                prepared.state().isPrepared() && prepared.equals(current),
+                "markers for %s are due, but transactional ID %s is in state %s",
+                prepared,
+                transactionalId,
+                current);
         cluster.writeMarkers(
                 new TransactionMarkers(
                         prepared.producerId(),

@@ -194,6 +194,28 @@ final class TransactionMetadata {
         return next;
     }
 
+    /// Whether a state may follow this one. A decision is final, an open transaction keeps its
+    /// partitions until it is decided, and the producer epoch decreases only with a new producer
+    /// ID.
+    boolean canTransitionTo(TransactionMetadata next) {
+        boolean keepsProducer =
+                next.producerId == producerId && next.producerEpoch >= producerEpoch;
+        return switch (state) {
+            case PREPARE_COMMIT -> next.state == TransactionState.COMPLETE_COMMIT;
+            case PREPARE_ABORT -> next.state == TransactionState.COMPLETE_ABORT;
+            case ONGOING ->
+                    keepsProducer
+                            && (next.state == TransactionState.ONGOING || next.state.isPrepared())
+                            && next.partitions.containsAll(partitions);
+            case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT, DEAD, PREPARE_EPOCH_FENCE ->
+                    switch (next.state) {
+                        case EMPTY -> keepsProducer || isEpochExhausted();
+                        case ONGOING, PREPARE_ABORT -> keepsProducer;
+                        default -> false;
+                    };
+        };
+    }
+
     private TransactionMetadata next(TransactionState newState, long nowMs) {
         var next = new TransactionMetadata(producerId);
         next.previousProducerId = producerId;
@@ -289,5 +311,11 @@ final class TransactionMetadata {
     /// the transaction was last ended.
     short clientVersion() {
         return clientVersion;
+    }
+
+    @Override
+    public String toString() {
+        return "%s (producer %d, epoch %d, %d partitions)"
+                .formatted(state.stateName(), producerId, producerEpoch, partitions.size());
     }
 }

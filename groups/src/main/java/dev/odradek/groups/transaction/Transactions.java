@@ -1,5 +1,6 @@
 package dev.odradek.groups.transaction;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -43,8 +44,19 @@ final class Transactions {
 
     /// Updates the state immediately and appends its record to the operation's result.
     void put(String transactionalId, TransactionMetadata changed, CoordinatorResult result) {
+        checkTransition(transactionalId, changed);
         ids.put(transactionalId, changed);
         result.appendWithoutReplay(changed.toRecord(transactionalId, cluster.transactionVersion()));
+    }
+
+    private void checkTransition(String transactionalId, TransactionMetadata changed) {
+        TransactionMetadata before = ids.get(transactionalId);
+        Invariant.check(
+                before == null || before.canTransitionTo(changed),
+                "transactional ID %s cannot transition from %s to %s",
+                transactionalId,
+                before,
+                changed);
     }
 
     /// Removes the ID immediately and appends its tombstone to the operation's result.

@@ -66,7 +66,11 @@ final class PlantedTransactionBugs {
                                     dropCall(
                                             "groups.transaction.TransactionMetadata",
                                             "prepared",
-                                            "nextEpoch"))
+                                            "nextEpoch"),
+                                    dropCall(
+                                            "groups.transaction.Transactions",
+                                            "put",
+                                            "checkTransition"))
                             .foundBy(TransactionHistory.EPOCHS_MONOTONE, 1, LONG),
                     bug(33, "MARKERS_SENT_ONCE")
                             .describedAs("KAFKA-16352: a rejected marker is not retried")
