@@ -139,6 +139,8 @@ public final class GroupScenario {
     private final @Nullable TopologyDescriptionStore descriptions;
     private final ScenarioShareStates shareStates = new ScenarioShareStates();
     private final List<CoordinatorRecord> log = new ArrayList<>();
+    // Transaction markers take offsets, but are not in `log`.
+    private int markerCount;
     private final OperationTable<GroupCoordinatorShard> operations;
     private final ShareAssignor shareAssignor;
     private final ShardCore<GroupCoordinatorShard> shard;
@@ -331,7 +333,7 @@ public final class GroupScenario {
     public void setAutoCommit(boolean value) {
         autoCommit = value;
         if (autoCommit) {
-            shard.committed(nowMs(), log.size());
+            shard.committed(nowMs(), endOffset());
             flush();
         }
     }
@@ -390,7 +392,11 @@ public final class GroupScenario {
         var pending = new CapturedResponse<ErrorCode>();
         shard.endTransaction(producerId, committed, pending);
         if (appendError == null) {
-            shard.appended(nowMs(), log.size() - 1);
+            markerCount++;
+            shard.appended(nowMs(), endOffset() - 1);
+            if (autoCommit) {
+                shard.committed(nowMs(), endOffset());
+            }
         } else {
             shard.appendFailed(nowMs(), appendError);
         }
@@ -621,9 +627,9 @@ public final class GroupScenario {
                 continue;
             }
             shard.pending().forEach(record -> log.add(decoded(record)));
-            shard.appended(nowMs(), log.size() - 1);
+            shard.appended(nowMs(), endOffset() - 1);
             if (autoCommit) {
-                shard.committed(nowMs(), log.size());
+                shard.committed(nowMs(), endOffset());
             }
         }
     }
@@ -639,5 +645,9 @@ public final class GroupScenario {
             }
         }
         return failover(Integer.MAX_VALUE, MigrationPolicy.BIDIRECTIONAL, removed);
+    }
+
+    private long endOffset() {
+        return (long) log.size() + markerCount;
     }
 }

@@ -223,6 +223,14 @@ public final class ShardCore<S extends CoordinatorShard> {
     /// @param lastOffset the offset of the last record
     public void appended(long nowMs, long lastOffset) {
         Invariant.check(isPending(), "an append was reported while nothing was pending");
+        // With a lower offset, the responses would be sent before their records are committed. It
+        // can be higher, because the shard is not the only possible writer of its partition.
+        long lastOffsetMin = nextOffset + Math.max(1, pending.size()) - 1;
+        Invariant.check(
+                lastOffset >= lastOffsetMin,
+                "an append that must reach offset %d ended at offset %d",
+                lastOffsetMin,
+                lastOffset);
         nextOffset = lastOffset + 1;
         undo.clear();
         List<CoordinatorResult.Response<?>> responses = pendingResponses;
@@ -242,8 +250,11 @@ public final class ShardCore<S extends CoordinatorShard> {
         List<CoordinatorResult.Response<?>> responses = pendingResponses;
         List<CommitCallback> callbacks = pendingCallbacks;
         clearPending();
-        runCallbacks(nowMs, callbacks, error);
-        responses.forEach(response -> response.future().fail(error));
+        try {
+            runCallbacks(nowMs, callbacks, error);
+        } finally {
+            responses.forEach(response -> response.future().fail(error));
+        }
     }
 
     /// Reports that all records below `committedUntil` are committed.
@@ -255,12 +266,18 @@ public final class ShardCore<S extends CoordinatorShard> {
         completeCommitted(nowMs);
     }
 
-    /// Unloads the shard because this node no longer leads the partition. All pending requests
-    /// fail.
+    /// Unloads the shard because this node no longer leads the partition, or the shard is replaced.
+    /// All pending requests fail, even if [CoordinatorShard#onUnloaded] throws.
     public void unload(long nowMs) {
-        if (phase == Phase.ACTIVE) {
-            var result = new CoordinatorResult(nowMs);
+        boolean wasActive = phase == Phase.ACTIVE;
+        phase = Phase.UNLOADED;
+        if (!wasActive) {
+            return;
+        }
+        var result = new CoordinatorResult(nowMs);
+        try {
             shard.onUnloaded(result);
+        } finally {
             result.responses().forEach(CoordinatorResult.Response::send);
             pendingResponses.forEach(response -> response.future().fail(ErrorCode.NOT_COORDINATOR));
             for (InFlight waiting : inFlight) {
@@ -272,7 +289,6 @@ public final class ShardCore<S extends CoordinatorShard> {
             undo.clear();
             timers.cancel(COMMIT_TIMEOUT);
         }
-        phase = Phase.UNLOADED;
     }
 
     /// Returns whether records or a marker are waiting to be appended.
@@ -366,8 +382,11 @@ public final class ShardCore<S extends CoordinatorShard> {
         boolean waited = !inFlight.isEmpty();
         while (!inFlight.isEmpty() && inFlight.getFirst().untilOffset() <= committedUntil) {
             InFlight done = inFlight.removeFirst();
-            runCallbacks(nowMs, done.callbacks(), ErrorCode.NONE);
-            done.responses().forEach(CoordinatorResult.Response::send);
+            try {
+                runCallbacks(nowMs, done.callbacks(), ErrorCode.NONE);
+            } finally {
+                done.responses().forEach(CoordinatorResult.Response::send);
+            }
         }
         if (waited && inFlight.isEmpty()) {
             timers.cancel(COMMIT_TIMEOUT);

@@ -2,7 +2,6 @@ package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
-import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -64,9 +63,6 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
             ShardSettings settings) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorRuntime.class);
-
-    private static final long INITIAL_RELOAD_BACKOFF_MS = 10;
-    private static final long MAX_RELOAD_BACKOFF_MS = 30_000;
 
     private final Definition<S> definition;
     private final Clock clock;
@@ -344,11 +340,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                     if (before != null) {
                         before.close();
                     }
-                    return load(
-                            log,
-                            new ExponentialBackoff(
-                                    INITIAL_RELOAD_BACKOFF_MS, MAX_RELOAD_BACKOFF_MS),
-                            0);
+                    return load(log, new ReloadBackoff(clock), 0);
                 });
     }
 
@@ -395,7 +387,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     }
 
     /// @param backoff the backoff for reloading the shard after a failure
-    private ShardDriver<S> load(CoordinatorLog log, ExponentialBackoff backoff, long delayMs) {
+    private ShardDriver<S> load(CoordinatorLog log, ReloadBackoff backoff, long delayMs) {
         ShardThreads shardThreads = threadsOf(log.logDirectory());
         var driver =
                 new ShardDriver<>(
@@ -405,15 +397,15 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                         shardThreads.loaders(),
                         clock,
                         meters,
-                        () -> reload(log, backoff),
-                        backoff::onSuccess,
+                        cause -> reload(log, backoff, cause),
+                        backoff::onWritten,
                         eventLog);
         driver.start(delayMs);
         return driver;
     }
 
     /// Reloads the shard in the same leader epoch.
-    private void reload(CoordinatorLog log, ExponentialBackoff backoff) {
+    private void reload(CoordinatorLog log, ReloadBackoff backoff, ReloadBackoff.Cause cause) {
         shards.computeIfPresent(
                 log.partition(),
                 (_, before) -> {
@@ -421,7 +413,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                         return before;
                     }
                     before.close();
-                    return load(log, backoff, backoff.onFailure());
+                    return load(log, backoff, backoff.onFailure(cause));
                 });
     }
 }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.coordinator;
 
+import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
 /// pending, and the flush task is queued after the operations that are already waiting. Batches
 /// therefore grow with the load, while an operation on an idle shard is written without delay. A
 /// batch ends between operations, or where an operation allows a split.
+///
+/// A failed assertion stops the shard, which is then loaded from its log again. Any other exception
+/// in an operation fails only that operation.
 @OwnedBy("coordinator queue")
 final class ShardDriver<S extends CoordinatorShard> {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDriver.class);
@@ -66,7 +70,7 @@ final class ShardDriver<S extends CoordinatorShard> {
     private final ShardCore<S> shard;
     private final ShardTimers timers;
     private final RecordBatches batches;
-    private final Runnable onFailure;
+    private final Consumer<ReloadBackoff.Cause> onFailure;
     private final Runnable onWritten;
     private final RateLimitedLog eventLog;
 
@@ -95,7 +99,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             WorkerPool workers,
             Clock clock,
             CoordinatorMeters meters,
-            Runnable onFailure,
+            Consumer<ReloadBackoff.Cause> onFailure,
             Runnable onWritten,
             RateLimitedLog eventLog) {
         this.definition = definition;
@@ -251,8 +255,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             enqueue(this::closeNow);
             if (log.isStalled()) {
                 // The queue may be blocked for as long as the stall lasts.
-                List.copyOf(pendingRequests)
-                        .forEach(request -> request.fail(ErrorCode.NOT_COORDINATOR));
+                failPendingRequests();
             }
         }
     }
@@ -262,7 +265,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         state = ShardState.CLOSED;
         if (before == ShardState.ACTIVE) {
             // Requests whose records are still pending fail; none of those records is in the log.
-            shard.unload(clock.wallMs());
+            bugs.run(() -> "unloading " + name(), () -> shard.unload(clock.wallMs()));
             timers.cancelAll();
             LOG.debug("Unloaded {} partition {}", definition.name(), log.partition());
         }
@@ -312,14 +315,18 @@ final class ShardDriver<S extends CoordinatorShard> {
                     log.partition(),
                     loaded.unknownRecords());
         }
-        shard.loaded(clock.wallMs(), loaded.endOffset(), log.highWatermark());
+        try {
+            shard.loaded(clock.wallMs(), loaded.endOffset(), log.highWatermark());
+        } catch (BrokenInvariantException e) {
+            stop("activating", e);
+        }
         flushSoon();
     }
 
     private void loadFailed() {
         if (state == ShardState.LOADING) {
             state = ShardState.FAILED;
-            onFailure.run();
+            onFailure.accept(ReloadBackoff.Cause.LOG_FAILURE);
         }
     }
 
@@ -336,6 +343,9 @@ final class ShardDriver<S extends CoordinatorShard> {
                             "Rejected a write to %s with COORDINATOR_NOT_AVAILABLE: %s"
                                     .formatted(name(), e.getMessage()));
                     future.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+                } catch (BrokenInvariantException e) {
+                    stop("running an operation of", e);
+                    future.fail(ErrorCode.NOT_COORDINATOR);
                 } catch (RuntimeException | LinkageError | VirtualMachineError e) {
                     bugs.report("running an operation of " + name(), e);
                     future.fail(ErrorCode.UNKNOWN_SERVER_ERROR);
@@ -351,6 +361,8 @@ final class ShardDriver<S extends CoordinatorShard> {
                 for (String line : shard.onTimer(clock.wallMs(), key)) {
                     eventLog.info(() -> LogText.line(line));
                 }
+            } catch (BrokenInvariantException e) {
+                stop("running timer " + LogText.line(key.toString()) + " of", e);
             } catch (RuntimeException | LinkageError | VirtualMachineError e) {
                 bugs.report("running timer " + key + " of " + name(), e);
             }
@@ -370,7 +382,11 @@ final class ShardDriver<S extends CoordinatorShard> {
         if (state == ShardState.ACTIVE) {
             long committedUntil = log.highWatermark();
             commitTimer.committed(committedUntil);
-            shard.committed(clock.wallMs(), committedUntil);
+            try {
+                shard.committed(clock.wallMs(), committedUntil);
+            } catch (BrokenInvariantException e) {
+                stop("processing the commits of", e);
+            }
             flushSoon();
         }
     }
@@ -441,7 +457,30 @@ final class ShardDriver<S extends CoordinatorShard> {
     /// loads.
     private void reload() {
         closeNow();
-        onFailure.run();
+        onFailure.accept(ReloadBackoff.Cause.LOG_FAILURE);
+    }
+
+    /// Stops the shard after a failed assertion, and has it reloaded. Its state in memory is
+    /// suspect, so its pending records are dropped.
+    ///
+    /// @param activity precedes the shard's name in the log, such as "writing to"
+    private void stop(String activity, BrokenInvariantException bug) {
+        bugs.report(
+                activity + " " + name(),
+                ". Its requests fail with NOT_COORDINATOR until it is reloaded from its log",
+                bug);
+        if (state == ShardState.ACTIVE) {
+            // Keeps the caller of flushAll() from running its operation.
+            lastAppendError = ErrorCode.NOT_COORDINATOR;
+            closeNow();
+            onFailure.accept(ReloadBackoff.Cause.FAILED_ASSERTION);
+        }
+        // The failed operation may have taken waiting requests, such as joins, out of the state.
+        failPendingRequests();
+    }
+
+    private void failPendingRequests() {
+        List.copyOf(pendingRequests).forEach(request -> request.fail(ErrorCode.NOT_COORDINATOR));
     }
 
     /// Runs an append. If it throws, it is unknown which records reached the log, so the shard is
@@ -449,11 +488,15 @@ final class ShardDriver<S extends CoordinatorShard> {
     private void write(Runnable append) {
         try {
             append.run();
+        } catch (BrokenInvariantException e) {
+            stop("writing to", e);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             failures.error("Failed to write to " + name() + ", reloading it", e);
             lastAppendError = ErrorCode.UNKNOWN_SERVER_ERROR;
             if (shard.isPending()) {
-                shard.appendFailed(clock.wallMs(), ErrorCode.UNKNOWN_SERVER_ERROR);
+                bugs.run(
+                        () -> "undoing a write to " + name(),
+                        () -> shard.appendFailed(clock.wallMs(), ErrorCode.UNKNOWN_SERVER_ERROR));
             }
             reload();
         }

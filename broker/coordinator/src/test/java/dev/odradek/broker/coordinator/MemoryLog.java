@@ -29,6 +29,7 @@ final class MemoryLog implements CoordinatorLog {
     private @Nullable Codec codec;
     private @Nullable ErrorCode rejection;
     private @Nullable Error nextFailure;
+    private boolean misreportsNextAppend;
 
     MemoryLog(int partition, int leaderEpoch) {
         this.partition = partition;
@@ -79,6 +80,11 @@ final class MemoryLog implements CoordinatorLog {
     /// Makes the next append throw `error`.
     void failNextAppend(Error error) {
         nextFailure = error;
+    }
+
+    /// Makes the next append report offsets that are too low by one.
+    void misreportNextAppend() {
+        misreportsNextAppend = true;
     }
 
     MemoryLog maxBatchBytes(int value) {
@@ -169,7 +175,9 @@ final class MemoryLog implements CoordinatorLog {
             highWatermark = endOffset;
             onAdvance.run();
         }
-        return new AppendResult.Written(base, endOffset - 1);
+        int error = misreportsNextAppend ? 1 : 0;
+        misreportsNextAppend = false;
+        return new AppendResult.Written(base - error, endOffset - 1 - error);
     }
 
     @Override
