@@ -5,7 +5,9 @@ import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.wire.TopicPartition;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,9 @@ final class DamagedLog {
     /// Limits the leader changes if no replica turns out to be better.
     private static final long RESIGNATION_GAP_MS = 60_000;
 
+    /// A log whose repair has failed an assertion, and the failures to report for it.
+    private record Abandoned(PartitionLog log, List<RepairResult.Failed> failures) {}
+
     private final RepairContext context;
     private final DirectoryIo io;
     private final TopicPartition partition;
@@ -42,6 +47,7 @@ final class DamagedLog {
     private long loggedMs;
     private long attemptMs;
     private long copyDueMs = Long.MIN_VALUE;
+    private @Nullable Abandoned abandoned;
     private boolean wasUnavailable = true;
     private volatile boolean areOthersDamaged;
     private volatile boolean hasEnded;
@@ -57,6 +63,14 @@ final class DamagedLog {
         return partition;
     }
 
+    /// Returns the result that takes the place of an attempt if the repair of this log was
+    /// abandoned, or null. A replica that was created again is another log.
+    synchronized RepairAttempt.@Nullable Result abandonedResult(PartitionLog damaged) {
+        return abandoned != null && abandoned.log().equals(damaged)
+                ? new RepairAttempt.Result(0, abandoned.failures())
+                : null;
+    }
+
     /// Located damage is read again ever more rarely: a read error may have passed, or an operator
     /// may have restored a file.
     synchronized RepairAttempt.Effort beginAttempt() {
@@ -66,7 +80,11 @@ final class DamagedLog {
     }
 
     /// @return the time until the next attempt, in ms
-    synchronized long onAttempt(RepairAttempt.Result result) {
+    synchronized long onAttempt(PartitionLog damaged, RepairAttempt.Result result) {
+        abandoned =
+                result.has(RepairResult.Obstacle.FAILED_ASSERTION)
+                        ? new Abandoned(damaged, result.failures())
+                        : null;
         areOthersDamaged = result.has(RepairResult.Obstacle.NO_INTACT_COPY);
         if (result.repairs() > 0) {
             backoff.onSuccess();

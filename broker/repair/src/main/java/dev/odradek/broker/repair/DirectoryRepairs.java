@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.Consumer;
 
 /// Repairs the damaged logs of one log directory, one at a time, and repeats failed attempts.
 /// Thread-safe.
@@ -71,17 +72,17 @@ final class DirectoryRepairs {
                 return;
             }
         }
-        new RepairAttempt(
-                        context,
-                        log,
-                        head.beginAttempt(),
-                        result -> {
-                            // A repaired log waits too, so that a false alarm cannot repeat at
-                            // once.
-                            io.schedule(head.onAttempt(result), () -> enqueue(head));
-                            next();
-                        })
-                .start();
+        Consumer<RepairAttempt.Result> onDone =
+                result -> {
+                    // A repaired log waits too, so that a false alarm cannot repeat at once.
+                    io.schedule(head.onAttempt(log, result), () -> enqueue(head));
+                    next();
+                };
+        if (head.abandonedResult(log) instanceof RepairAttempt.Result abandoned) {
+            onDone.accept(abandoned);
+        } else {
+            new RepairAttempt(context, log, head.beginAttempt(), onDone).start();
+        }
     }
 
     private synchronized void next() {

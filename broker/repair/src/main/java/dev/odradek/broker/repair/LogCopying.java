@@ -1,5 +1,6 @@
 package dev.odradek.broker.repair;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.repair.OtherReplicas.Source;
 import dev.odradek.broker.repair.PatchDownload.Outcome;
@@ -32,7 +33,7 @@ final class LogCopying {
         this.log = log;
         this.source = source;
         this.onDone = onDone;
-        this.steps = new Steps(context, log, reason -> fail(reason, Obstacle.OTHER));
+        this.steps = new Steps(context, log, this::fail);
         this.copy = log.repair().copy();
     }
 
@@ -67,7 +68,17 @@ final class LogCopying {
             fail(
                     unavailable.reason(),
                     unavailable.hasNoCopy() ? Obstacle.SOURCE_DAMAGED : Obstacle.OTHER);
-        } else if (copy.add(downloaded, steps::isCanceled)) {
+            return;
+        }
+        // The copy replaces intact segments too, and missing records would look like compaction.
+        Invariant.check(
+                outcome instanceof Outcome.Accepted
+                        && !downloaded.needsMore()
+                        && !downloaded.givesUp(),
+                "the copy of %s of %s is incomplete",
+                downloaded.range().offsets(),
+                log.directory());
+        if (copy.add(downloaded, steps::isCanceled)) {
             downloaded.close();
             nextSegment();
         } else {

@@ -1,5 +1,6 @@
 package dev.odradek.broker.repair;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.repair.OtherReplicas.Fault;
@@ -103,6 +104,12 @@ final class PatchDownload {
                         nextGivenUp() instanceof PartitionRange next
                                 ? Math.min(next.firstOffset(), untilOffset)
                                 : untilOffset);
+        Invariant.check(
+                patch.nextOffset() >= before && patch.nextOffset() <= untilOffset,
+                "the patch for %s went from offset %d to %d",
+                patch.range().offsets(),
+                before,
+                patch.nextOffset());
         if (patch.nextOffset() > before) {
             failed.clear();
         }

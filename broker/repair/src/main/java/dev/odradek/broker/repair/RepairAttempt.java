@@ -66,13 +66,15 @@ final class RepairAttempt {
         steps.run(deleted::skip);
     }
 
-    private void fail(String reason) {
-        failures.add(new Failed(log.directory(), reason, Obstacle.OTHER));
+    private void fail(String reason, Obstacle obstacle) {
+        failures.add(new Failed(log.directory(), reason, obstacle));
         onDone.accept(result());
     }
 
     private void patchNext(Iterator<SegmentRepair> segments) {
-        if (segments.hasNext() && !context.isStopped()) {
+        if (hasFailed(Obstacle.FAILED_ASSERTION)) {
+            abandon();
+        } else if (segments.hasNext() && !context.isStopped()) {
             new SegmentPatching(
                             context,
                             log,
@@ -98,7 +100,9 @@ final class RepairAttempt {
     }
 
     private void copyNext(Iterator<Source> sources) {
-        if (!log.isDamaged()) {
+        if (hasFailed(Obstacle.FAILED_ASSERTION)) {
+            abandon();
+        } else if (!log.isDamaged()) {
             onDone.accept(new Result(repairs, List.of()));
         } else if (sources.hasNext() && !context.isStopped()) {
             new LogCopying(
@@ -116,6 +120,12 @@ final class RepairAttempt {
             }
             onDone.accept(result());
         }
+    }
+
+    /// Reports only the failed assertion. The other failures promise a retry, which will not come.
+    private void abandon() {
+        failures.removeIf(each -> each.obstacle() != Obstacle.FAILED_ASSERTION);
+        onDone.accept(new Result(repairs, failures));
     }
 
     private void count(RepairResult result) {

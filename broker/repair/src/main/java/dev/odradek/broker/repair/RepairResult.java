@@ -19,8 +19,13 @@ sealed interface RepairResult {
     record Failed(String line, Obstacle obstacle) implements RepairResult {
         Failed(Object subject, String reason, Obstacle obstacle) {
             this(
-                    "Failed to repair %s: %s. The file is kept, and the repair is retried"
-                            .formatted(subject, reason),
+                    "Failed to repair %s: %s. The file is kept, and the repair is %s"
+                            .formatted(
+                                    subject,
+                                    reason,
+                                    obstacle == Obstacle.FAILED_ASSERTION
+                                            ? "abandoned until this broker restarts. To copy this replica again instead, see \"Replace a damaged replica\" in the disk runbook"
+                                            : "retried"),
                     obstacle);
         }
     }
@@ -32,6 +37,8 @@ sealed interface RepairResult {
         DIFFERENT_BATCHES,
         /// The source of a whole copy is damaged somewhere.
         SOURCE_DAMAGED,
+        /// The repair has a bug, so another attempt might install wrong data.
+        FAILED_ASSERTION,
         OTHER
     }
 }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.repair;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.repair.PatchDownload.Outcome;
@@ -43,7 +44,7 @@ final class SegmentPatching {
                 new Steps(
                         context,
                         log,
-                        reason -> end(new Failed(segment.file(), reason, Obstacle.OTHER)));
+                        (reason, obstacle) -> end(new Failed(segment.file(), reason, obstacle)));
     }
 
     /// @param inspects whether to inspect the segment even if its damage is already located
@@ -117,6 +118,13 @@ final class SegmentPatching {
     }
 
     private void install() throws IOException {
+        // Compaction leaves gaps too, so the check of the new segment may not notice lost records.
+        Invariant.check(
+                patches.stream().map(Patch::range).toList().equals(segment.ranges())
+                        && patches.stream().noneMatch(Patch::needsMore),
+                "the patches for %s do not cover exactly its damaged ranges %s",
+                segment.file(),
+                segment.ranges());
         if (!segment.install(patches, steps::isCanceled)) {
             end(new RepairResult.Unchanged());
             return;

@@ -11,11 +11,13 @@ import dev.odradek.broker.repair.Damage.Batch;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.sim.Seeds;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -265,6 +267,62 @@ class RepairTest {
                 .asString()
                 .contains("instead of 99", "copy this replica again")
                 .doesNotContain("give-up");
+    }
+
+    /// The second response for the first range starts the installation before the second is filled.
+    @Test
+    void failedAssertionAbandonsOnlyThatRepairUntilARestart() throws IOException {
+        Replicas replicas = replicas(1, 2);
+        Replica replica = replicas.get(1);
+        damage(replica, offsetOfBatch(replicas, 1));
+        damage(replica, offsetOfBatch(replicas, 3));
+        var before = replica.segments();
+        replicas.respondsTwice = true;
+
+        try (var bugs = new CapturedLog(Steps.class.getName(), Level.SEVERE)) {
+            replicas.tasks.runForMs(10_000);
+            assertThat(bugs.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("repairing " + Replica.DIRECTORY);
+        }
+        replicas.respondsTwice = false;
+        addDamagedCopy(replicas, replica);
+        replicas.tasks.runForMs(60_000);
+
+        assertThat(replica.segments()).containsExactlyEntriesOf(before);
+        Path patch = SegmentFiles.patch(Replica.DIRECTORY, offsetOfBatch(replicas, 1));
+        assertThat(replica.disk().exists(patch)).isFalse();
+        assertThat(errors.lines())
+                .singleElement()
+                .asString()
+                .contains("do not cover", "abandoned until this broker restarts");
+        assertThat(replica.context().repairs.count()).isOne();
+        assertThat(replica.guard().status().damagedLogs()).isOne();
+
+        replica.stop();
+        replicas.start(replica);
+        replicas.tasks.runForMs(10_000);
+
+        assertThat(isOriginal(replicas, replica)).isTrue();
+    }
+
+    /// Adds another partition with the same batches to the log directory, and damages the first.
+    private static void addDamagedCopy(Replicas replicas, Replica replica) throws IOException {
+        PartitionLog log =
+                replica.logs()
+                        .create(
+                                new TopicPartition("other", 0),
+                                new Uuid(8, 8),
+                                replica.log().config());
+        replicas.records.batches().values().forEach(each -> log.appendAsFollower(each.duplicate()));
+        log.highWatermark(log.logEndOffset());
+        log.maintenance().flush();
+        Path segment = SegmentFiles.path(log.directory(), 0, Kind.LOG);
+        try (DiskFile file = replica.disk().open(segment, Disk.Access.UPDATE)) {
+            file.write(ByteBuffer.allocate(4), BatchLayout.MAX_TIMESTAMP_AT + 4);
+            file.force(true);
+        }
     }
 
     @Test

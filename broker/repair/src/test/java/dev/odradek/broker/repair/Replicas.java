@@ -51,6 +51,9 @@ final class Replicas {
 
     ScrubSettings scrub;
 
+    /// Whether each read reports its result twice, as only a bug would.
+    boolean respondsTwice;
+
     private final TaskQueue network;
 
     /// A successful read.
@@ -211,7 +214,9 @@ final class Replicas {
 
         @Override
         public void read(long offset, Consumer<Read> onDone) {
-            network.schedule(5, () -> onDone.accept(read(offset)));
+            for (int i = respondsTwice ? 2 : 1; i > 0; i--) {
+                network.schedule(5, () -> onDone.accept(read(offset)));
+            }
         }
 
         private Read read(long offset) {
