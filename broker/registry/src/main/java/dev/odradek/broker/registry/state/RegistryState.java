@@ -1,5 +1,6 @@
 package dev.odradek.broker.registry.state;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.json.JsonWeight;
 import dev.odradek.broker.registry.state.RecordKey.Type;
 import java.util.ArrayList;
@@ -192,6 +193,37 @@ public final class RegistryState {
                             : unreadable.plus(record.key());
             return new RegistryState(
                     versions, values, leftovers, keys, usageWith(keys, record.key()), highestId);
+        }
+    }
+
+    /// Like [#apply], for a record that this broker is about to write. Asserts that no version and
+    /// no ID changes its meaning, which only the records of other registries may cause.
+    public RegistryState applyOwn(StoredRecord record) {
+        RegistryState next = apply(record);
+        if (record.value() != null && !next.unreadable.contains(record.key())) {
+            RecordKey key = RecordKey.parse(record.key());
+            if (key.type() == Type.SCHEMA) {
+                checkNotReused(next.versions.existing(key.versionKey()));
+            }
+        }
+        return next;
+    }
+
+    private void checkNotReused(Version written) {
+        if (versions.get(written.key()) instanceof Version before) {
+            // Its schema is not compared, because another registry may have left it in conflict.
+            Invariant.check(
+                    before.id() == written.id(),
+                    "%s would change from ID %d to %d",
+                    written.key(),
+                    before.id(),
+                    written.id());
+        } else if (versions.byId(written.schemaId()) instanceof IdentifiedSchema known) {
+            Invariant.check(
+                    known.schema().text().equals(written.schema().text()),
+                    "%s would get ID %d, which names another schema",
+                    written.key(),
+                    written.id());
         }
     }
 

@@ -23,6 +23,9 @@ record Proposal(
         int highestId) {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(Proposal.class));
 
+    /// The records of one change, and the state after them.
+    private record Effect(List<StoredRecord> records, RegistryState next) {}
+
     /// Parses and compares schemas, so it must not run on the registry's queue.
     ///
     /// @param obstacle rejects every change that needs records; null if there is none
@@ -36,12 +39,10 @@ record Proposal(
         long batchBytes = OwnBatches.EMPTY_BYTES;
         int count = 0;
         for (WriteCall<?> call : calls) {
-            List<StoredRecord> own = decide(call, state);
+            Effect effect = decide(call, state);
+            List<StoredRecord> own = effect.records();
+            RegistryState next = effect.next();
             long sizeBytes = OwnBatches.sizeBytes(own);
-            RegistryState next = state;
-            for (StoredRecord each : own) {
-                next = next.apply(each);
-            }
             RegistryException rejection =
                     own.isEmpty()
                             ? null
@@ -66,13 +67,22 @@ record Proposal(
                 state.highestId());
     }
 
-    private static List<StoredRecord> decide(WriteCall<?> call, RegistryState state) {
+    /// A bug rejects only this change. The state is immutable, so the other changes are unaffected.
+    private static Effect decide(WriteCall<?> call, RegistryState state) {
         try {
-            return call.decide(state);
+            List<StoredRecord> records = call.decide(state);
+            RegistryState next = state;
+            for (StoredRecord each : records) {
+                next = next.applyOwn(each);
+            }
+            return new Effect(records, next);
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.report("deciding a change of the schema registry", bug);
+            bugs.report(
+                    "deciding a change of the schema registry",
+                    ". The change is rejected, and not stored",
+                    bug);
             call.reject(Code.INTERNAL.because("The request failed; see the broker's log"));
-            return List.of();
+            return new Effect(List.of(), state);
         }
     }
 

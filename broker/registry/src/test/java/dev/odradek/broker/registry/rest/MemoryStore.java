@@ -75,6 +75,11 @@ public final class MemoryStore implements SchemaStore {
     public <T> CompletableFuture<T> write(Change<T> change) {
         return synced().thenCompose(synced -> {
             Decision<T> decision = change.decide(synced);
+            // Runs the assertions that guard the real store's writes.
+            RegistryState next = synced;
+            for (StoredRecord each : decision.records()) {
+                next = next.applyOwn(each);
+            }
             log.addAll(decision.records());
             return (decision.isPartial() ? write(change) : synced())
                     .thenApply(_ -> decision.result());

@@ -2,6 +2,7 @@ package dev.odradek.broker.registry.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.registry.rules.Change.Decision;
 import dev.odradek.broker.registry.state.RegistryException;
 import dev.odradek.broker.registry.state.RegistryException.Code;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +70,29 @@ class ProposalTest {
                                 .readableBytes())
                 .isLessThanOrEqualTo(
                         OwnBatches.EMPTY_BYTES + (int) OwnBatches.sizeBytes(proposal.records()));
+    }
+
+    /// Returns a call that writes a version without looking at the state.
+    private WriteCall<?> write(int number, int id, String text) {
+        results.add(new CompletableFuture<>());
+        var schema = new Schema("AVRO", text, List.of(), Map.of(), Map.of());
+        var version = new Version(new VersionKey("s", number), id, schema);
+        return new WriteCall<>(
+                _ -> new Decision<>(List.of(version.toRecord()), id), results.getLast());
+    }
+
+    @Test
+    void rejectsOnlyTheChangesThatReuseAnIdOrAVersion() {
+        List<WriteCall<?>> calls =
+                List.of(register("a"), write(5, 1, "other"), write(1, 5, "a"), register("b"));
+
+        try (var bugs = new CapturedLog(Proposal.class.getName(), Level.SEVERE)) {
+            Proposal proposal = Proposal.of(calls, RegistryState.EMPTY, 10_000, null);
+
+            assertThat(outcomes(proposal)).containsExactly(1, Code.INTERNAL, Code.INTERNAL, 2);
+            assertThat(proposal.records()).hasSize(2);
+            assertThat(bugs.lines()).isNotEmpty().allMatch(line -> line.contains("not stored"));
+        }
     }
 
     @Test
