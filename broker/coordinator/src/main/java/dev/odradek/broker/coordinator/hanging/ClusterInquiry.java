@@ -47,8 +47,9 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The requests about hanging transactions, all of which Kafka's brokers serve too. They are sent
-/// one at a time. Each future completes on the queue.
+/// Sends the requests with which a partition leader investigates hanging transactions. It uses only
+/// APIs that Kafka's brokers serve too. The requests are sent one at a time, and each future
+/// completes on `queue`.
 ///
 /// @param statePartitions maps a transactional ID to its partition of `__transaction_state`
 record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String> statePartitions) {
@@ -56,11 +57,17 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
     private static final int FETCH_BYTES = 256 * 1024;
     private static final int FETCH_WAIT_MS = 500;
 
-    /// @param views those of the producers that a coordinator lists, by producer ID
-    /// @param failures one for each broker that may know further producers
+    /// The result of querying all transaction coordinators for some producers.
+    ///
+    /// @param views the state of each producer that a coordinator lists, by producer ID
+    /// @param failures one for each broker whose query has failed, and which may therefore
+    ///   coordinate a producer that is missing from `views`
     record Coordinators(Map<Long, CoordinatorView> views, List<RequestFailedException> failures) {}
 
-    /// @param failures the partitions whose producers are unknown
+    /// The result of DescribeProducers for all partitions of the cluster.
+    ///
+    /// @param byProducer the state of each requested producer ID in the partitions that know it
+    /// @param failures the partitions that could not be queried, each with the error
     record ProducerStates(
             Map<Long, Map<TopicPartition, ActiveProducer>> byProducer,
             Map<TopicPartition, RequestFailedException> failures) {
@@ -102,8 +109,9 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
                 });
     }
 
-    /// Raises the producer's epoch at its coordinator above `epoch`, unless the producer has
-    /// changed since the view. No transaction of that epoch can then begin or commit.
+    /// Fences a producer: raises its epoch at the coordinator above `epoch` with InitProducerId
+    /// requests, so that no transaction of that epoch can begin or commit. The coordinator rejects
+    /// them if the producer's ID or epoch has changed since `view` was read.
     CompletableFuture<Void> fence(CoordinatorView view, short epoch) {
         return inTurn(
                 IntStream.rangeClosed(view.epoch(), epoch).iterator(),
@@ -196,7 +204,8 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
                 InternalTopics.TRANSACTION_STATE, statePartitions.applyAsInt(transactionalId));
     }
 
-    /// Returns -1 for a deleted partition.
+    /// Returns a partition's leader epoch from this broker's metadata, or -1 if the partition is
+    /// deleted.
     int leaderEpochOf(TopicPartition id) {
         return registrationOf(id) instanceof PartitionRegistration known ? known.leaderEpoch() : -1;
     }
@@ -211,7 +220,7 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
         return client.image().get().topics().partition(id.topic(), id.partition());
     }
 
-    /// Returns the result of ListOffsets for a timestamp, which is -1 if all records are older.
+    /// Returns the offset that ListOffsets finds for a timestamp, or -1 if all records are older.
     CompletableFuture<Long> offsetAt(TopicPartition id, long timestampMs) {
         var partition =
                 new ListOffsetsPartition()
@@ -256,7 +265,7 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
         return send(leaderOf(id), Apis.FETCH, request)
                 .thenApply(response -> {
                     check(response.errorCode(), "Fetch from " + id);
-                    // A throttled response has no partitions.
+                    // A throttled Fetch response has no partitions, so treat it as an empty read.
                     if (response.responses().isEmpty()) {
                         return Unpooled.EMPTY_BUFFER;
                     }
@@ -279,7 +288,8 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
         return led;
     }
 
-    /// Runs a step for each item, after that of the previous one has succeeded.
+    /// Runs an asynchronous step for each item, one after another. The first failure skips the
+    /// remaining items, and fails the returned future.
     static <T> CompletableFuture<Void> inTurn(
             Iterator<T> items, Function<T, CompletableFuture<Void>> step) {
         CompletableFuture<Void> done = CompletableFuture.allOf();
@@ -290,7 +300,8 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
         return done;
     }
 
-    /// Returns a handler that consumes failed requests, and passes bugs on.
+    /// Returns a handler for [CompletableFuture#exceptionally] that passes a failed request to
+    /// `action` and lets the future succeed. Any other exception is a bug, and is thrown again.
     static Function<Throwable, @Nullable Void> onFailure(Consumer<RequestFailedException> action) {
         return thrown -> {
             if (!(thrown.getCause() instanceof RequestFailedException failure)) {

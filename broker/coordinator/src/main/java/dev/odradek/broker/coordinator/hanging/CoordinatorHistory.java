@@ -19,10 +19,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The latest records of a producer in `__transaction_state`, oldest first. Unlike the
-/// coordinator's current state, they show a decision after the producer has restarted, and name its
-/// partitions.
+/// coordinator's current state, they still show whether a transaction was committed or aborted, and
+/// in which partitions, after the producer has restarted.
 ///
-/// @param coordinatorEpoch the leader epoch of their partition before they were read
+/// @param coordinatorEpoch the leader epoch of that `__transaction_state` partition just before the
+///   records were read
 record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
     /// The history of a producer that no coordinator lists.
     static final CoordinatorHistory NONE = new CoordinatorHistory(List.of(), Integer.MAX_VALUE);
@@ -32,10 +33,14 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
 
     private static final int RECORD_BYTES_MAX = 16 << 20;
 
-    /// One record.
+    /// One record of a transactional ID in `__transaction_state`.
     ///
-    /// @param epoch the producer epoch, or -1 for another producer ID of the transactional ID
-    /// @param listed those of the transaction's partitions that are being checked
+    /// @param epoch the producer epoch, or -1 if the record has another producer ID than the one
+    ///   that is being checked
+    /// @param listed the record's partitions, reduced to those with an open transaction that is
+    ///   being checked
+    /// @param bumpsEpochs whether the client gets a new epoch with every transaction (KIP-890)
+    /// @param coordinatorEpoch the leader epoch in which the record was written
     record Change(
             int epoch,
             TransactionState state,
@@ -53,16 +58,19 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
         }
     }
 
-    /// One transaction, as far as the coordinator knows it.
+    /// One transaction, as the coordinator's log shows it.
     ///
-    /// @param additions the records that have added partitions; not empty
-    /// @param idleSinceMs the time of the record before them
+    /// @param additions its Ongoing records, each of which has added partitions; not empty
+    /// @param decision its PrepareCommit or PrepareAbort record, or null if the log has none
+    /// @param idleSinceMs the time of the producer's last record before the transaction began, or
+    ///   `Long.MIN_VALUE` if none was read
     record Attempt(List<Change> additions, @Nullable Change decision, long idleSinceMs) {
         Optional<Change> additionOf(TopicPartition partition) {
             return additions.stream().filter(each -> each.listed.contains(partition)).findFirst();
         }
 
-        /// A client that writes with version 2 keeps its epoch if it sends an older EndTxn.
+        /// Whether the transaction ends with a new producer epoch (KIP-890). A client that produces
+        /// with transaction version 2 still keeps its epoch if it sends an older version of EndTxn.
         boolean bumpsEpochs() {
             return additions.stream().anyMatch(Change::bumpsEpochs)
                     && (decision == null || decision.epoch != additions.getFirst().epoch);
@@ -72,14 +80,18 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
             return decision != null && decision.commits();
         }
 
-        /// Whether one coordinator has begun and decided it, so that no record between is lost.
+        /// Whether the transaction began and was decided in the same coordinator epoch. No failover
+        /// can then have lost a record in between, such as an earlier decision.
         boolean isUninterrupted() {
             return decision != null
                     && decision.coordinatorEpoch == additions.getFirst().coordinatorEpoch;
         }
     }
 
-    /// Adds the changes that a batch has for a transactional ID.
+    /// Decodes a batch of `__transaction_state`, and appends the records of the transactional ID in
+    /// `view` to `changes`.
+    ///
+    /// @param checked the only partitions to keep from each record's partition list
     static void extract(
             CoordinatorView view,
             Set<TopicPartition> checked,
@@ -130,7 +142,8 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Whether the changes include all transactions of an epoch that began after a time.
+    /// Whether a producer's records from `__transaction_state` go back far enough to include every
+    /// transaction of a producer epoch that began after `sinceMs`.
     static boolean reachBack(List<Change> changes, short epoch, long sinceMs) {
         return changes.stream()
                 .anyMatch(each ->
@@ -168,7 +181,8 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
         return attempts;
     }
 
-    /// Whether the coordinator has yet to complete an attempt.
+    /// Whether the coordinator has not finished a transaction yet: it is still ongoing, or is
+    /// decided but has no CompleteCommit or CompleteAbort record.
     boolean isInProgress(Attempt attempt) {
         int last =
                 changes.lastIndexOf(
@@ -196,8 +210,10 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
         return changes.isEmpty() ? -1 : changes.getLast().epoch;
     }
 
-    /// Returns the first coordinator epoch that may have ended a producer epoch in this history. A
-    /// marker of an earlier coordinator with a later producer epoch stems from a lost decision.
+    /// Returns the coordinator epoch in which the producer first got an epoch above `epoch`, or the
+    /// current coordinator epoch if these records show no such bump. If a marker has a higher
+    /// producer epoch but an earlier coordinator epoch, the coordinator's log has lost its
+    /// decision.
     int coordinatorEpochAfter(short epoch) {
         return changes.stream()
                 .filter(each -> each.epoch > epoch)
@@ -206,7 +222,8 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
                 .orElse(coordinatorEpoch);
     }
 
-    /// Whether the clock has never been set back.
+    /// Whether the timestamps of the records never decrease, so that they show no sign of a
+    /// coordinator's clock being set back.
     boolean isInTimeOrder() {
         return IntStream.range(1, changes.size())
                 .allMatch(i -> changes.get(i - 1).timeMs <= changes.get(i).timeMs);

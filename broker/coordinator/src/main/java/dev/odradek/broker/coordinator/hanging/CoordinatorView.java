@@ -5,9 +5,10 @@ import dev.odradek.wire.message.DescribeTransactionsResponse;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The state of a producer at its transaction coordinator.
+/// The state of a producer at its transaction coordinator, as DescribeTransactions returns it.
 ///
-/// @param partitions those of the transaction in progress
+/// @param brokerId the coordinator
+/// @param partitions the partitions of the transaction in progress
 record CoordinatorView(
         int brokerId,
         String transactionalId,
@@ -35,7 +36,8 @@ record CoordinatorView(
                 state.transactionTimeoutMs());
     }
 
-    /// Whether the coordinator will send a marker that may be that of the transaction.
+    /// Whether the coordinator may still end an open transaction itself: it has a transaction in
+    /// progress that includes the partition, with a producer epoch that is at most one higher.
     boolean mayEnd(OpenTransaction open) {
         return isInProgress
                 && partitions.contains(open.partition().topicPartition())

@@ -10,46 +10,60 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides about a transaction that is open in a partition. The first row that applies decides.
+/// Decides how a transaction that is open in a partition must end, from the records of its
+/// coordinator in `__transaction_state` and the markers in other partitions. The first row that
+/// applies decides.
 ///
 /// | evidence | verdict |
 /// | --- | --- |
-/// | the coordinator's log has a decision that cannot have replaced a lost one | that decision |
-/// | another partition has its marker | that marker |
-/// | a commit may be its own, or records that could show one are deleted | unknown outcome |
-/// | the coordinator has it in progress | known |
-/// | the coordinator has decided it after a failover | that decision |
-/// | none | forgotten |
+/// | the coordinator's log has a commit or abort decision that cannot have replaced a lost one | end it with that decision |
+/// | another partition has its marker | end it with that marker |
+/// | a commit may belong to it, or records that could show a commit are deleted | unknown outcome |
+/// | the coordinator has it in progress | leave it to the coordinator |
+/// | the coordinator has decided it after a failover | end it with that decision |
+/// | none | forgotten, so it can be aborted |
 ///
-/// With epoch bumps (KIP-890), the producer epoch identifies a transaction. A coordinator that has
-/// lost records assigns epochs again, so coordinator epochs tell the two uses apart.
+/// With an epoch bump per transaction (KIP-890), the producer epoch identifies a transaction. A
+/// coordinator that has lost records assigns the same producer epochs again, so the coordinator
+/// epoch tells the two uses apart.
 ///
-/// Without them, the transaction is the first one with this partition that began after the
-/// partition's previous marker. That compares clocks, so it overrules a transaction in progress
-/// only if [TransactionHolds#usesTimestamps] allows it.
+/// Without epoch bumps, the open transaction is matched with the first one in the coordinator's log
+/// that includes this partition and began after the partition's previous marker. That compares
+/// clocks, so it overrules a transaction that the coordinator has in progress only if
+/// [TransactionHolds#usesTimestamps] allows it.
 final class HangingRules {
     /// The assumed bound of the difference between the clocks of brokers.
     static final long SKEW_MS = 1_000;
 
     sealed interface Verdict {
-        /// The coordinator will end it, and has reached this producer epoch.
+        /// The coordinator still knows the transaction, and will end it itself.
+        ///
+        /// @param epoch the producer epoch that the coordinator has reached for it
         record Known(int epoch) implements Verdict {}
 
-        /// It lacks a marker with this producer epoch.
+        /// The transaction was committed or aborted, but its marker is missing in this partition.
+        ///
+        /// @param epoch the producer epoch that the missing marker must have
+        /// @param reason the evidence, for the log message
         record Ended(boolean committed, int epoch, String reason) implements Verdict {}
 
-        /// No log shows its end, so it can be aborted once its producer is fenced.
+        /// No log shows a commit or abort of the transaction, so it can be aborted once its
+        /// producer is fenced.
         record Forgotten() implements Verdict {}
 
         record Unknown(String reason) implements Verdict {}
     }
 
-    /// The state of the transaction in its partition.
+    /// The open transaction that is to be decided, as its own partition shows it.
     ///
-    /// @param previous the marker before it, if that has the same producer epoch
-    /// @param isPreviousUnknown whether such a marker may be deleted, or too far back
-    /// @param expiredUntilMs the partition may have forgotten a producer that was idle since then
-    /// @param restartMs the wall-clock time of a later start of this broker, or `Long.MAX_VALUE`
+    /// @param previous the producer's last marker before the transaction, or null unless that
+    ///   marker has the same producer epoch
+    /// @param isPreviousUnknown whether such a marker may exist although none was found, because it
+    ///   was deleted or is too far back in the log
+    /// @param expiredUntilMs the partition may have expired the state of a producer whose last
+    ///   write was at or before this wall-clock time
+    /// @param restartMs the wall-clock time at which this broker started, if the transaction's
+    ///   records were written before that; otherwise `Long.MAX_VALUE`
     record Subject(
             TopicPartition partition,
             ActiveProducer producer,
@@ -57,7 +71,8 @@ final class HangingRules {
             boolean isPreviousUnknown,
             long expiredUntilMs,
             long restartMs) {
-        /// Returns the time of the previous marker, or 0.
+        /// Returns the timestamp of the producer's marker before the open transaction, or 0 if none
+        /// is known.
         long sinceMs() {
             return previous == null ? 0 : previous.timestampMs();
         }
@@ -68,7 +83,7 @@ final class HangingRules {
     private final short epoch;
     private final boolean trustsClock;
     private final List<Attempt> attempts;
-    // The first attempt that may be this transaction.
+    // The earliest transaction in the coordinator's log that may be the open one, or null.
     private final @Nullable Attempt own;
     private final boolean isIdentified;
 
@@ -91,7 +106,8 @@ final class HangingRules {
                 attempt.additions().getFirst().timeMs() < subject.sinceMs()
                         && attempt.decision() instanceof Change decision
                         && decision.timeMs() <= subject.sinceMs();
-        // A partition is added before its records are written.
+        // A partition is added to a transaction before its records are written. An addition after
+        // this broker's restart therefore cannot belong to records from before the restart.
         boolean isLater =
                 trustsClock
                         && addition.timeMs() >= subject.restartMs
@@ -111,8 +127,9 @@ final class HangingRules {
                         || (attempt.isUninterrupted() && decidedMs > sinceMs + SKEW_MS));
     }
 
-    /// Whether an attempt may have had its marker although the partition knows none. A partition
-    /// forgets a producer that expires, and a recreated topic has the name of the deleted one.
+    /// Whether a transaction from the coordinator's log may already have ended in this partition,
+    /// although the partition's producer state shows no marker. That state is lost when the
+    /// producer expires, or when the topic is deleted and created again with the same name.
     private boolean mayHaveForgottenMarkerOf(Attempt attempt, long decidedMs) {
         if (subject.producer.coordinatorEpoch() >= 0 || history.isInProgress(attempt)) {
             return false;
@@ -131,7 +148,8 @@ final class HangingRules {
         return CoordinatorHistory.reachBack(history.changes(), epoch, subject.sinceMs() + SKEW_MS);
     }
 
-    /// Whether earlier records of the coordinator cannot change the verdict.
+    /// Whether the coordinator's log has been read far enough backward: older records than those in
+    /// `history` cannot change the verdict on the open transaction.
     static boolean hasEnoughHistory(
             Subject subject, CoordinatorHistory history, boolean usesTimestamps) {
         short epoch = subject.producer.epoch();
@@ -152,7 +170,8 @@ final class HangingRules {
         return history.epoch() > epoch;
     }
 
-    /// Returns the verdict, or null if the markers of other partitions are needed.
+    /// Decides the open transaction from its coordinator's log alone. Returns null if that log is
+    /// not enough, so that other partitions must be searched for the transaction's markers.
     @Nullable Verdict byCoordinator() {
         if (history.isInProgress(epoch, subject.partition) && !isOverrulable()) {
             return new Verdict.Known(history.epoch());
@@ -165,7 +184,8 @@ final class HangingRules {
                     ? decided(own, decision)
                     : null;
         }
-        // With epoch bumps, the check of its abort marker is early enough.
+        // The coordinator may have lost a commit. With an epoch bump per transaction, that need not
+        // be ruled out now, because [TransactionHolds] checks again when an abort marker arrives.
         return own.bumpsEpochs() ? new Verdict.Known(epoch) : null;
     }
 
@@ -180,7 +200,8 @@ final class HangingRules {
                         && (own == null || isIdentified || isOutdated(own)));
     }
 
-    /// Whether the partition has the marker of an attempt whose decision the coordinator has lost.
+    /// Whether a transaction from the coordinator's log began before this partition's previous
+    /// marker. That marker has then already ended it, and the coordinator has lost the decision.
     private boolean isOutdated(Attempt attempt) {
         return trustsClock
                 && !isIdentified
@@ -196,10 +217,11 @@ final class HangingRules {
                         "the log of its coordinator has this decision");
     }
 
-    /// Returns the verdict if one of the markers certainly is that of the transaction.
+    /// Decides the open transaction from the markers in other partitions. Returns null unless one
+    /// of them certainly belongs to this transaction.
     ///
-    /// @param endings those of other partitions, each partition's in log order
-    /// @param listed the partitions of the coordinator's transaction in progress
+    /// @param endings the producer's markers in the other partitions, each partition's in log order
+    /// @param listed the partitions of the transaction that the coordinator has in progress
     @Nullable Verdict byMarkers(List<Ending> endings, Set<TopicPartition> listed) {
         int from =
                 Math.max(
@@ -235,9 +257,12 @@ final class HangingRules {
                 && (!trustsClock || ending.timestampMs() > own.idleSinceMs());
     }
 
-    /// Returns the verdict after a complete search has found no marker that is certainly its own.
+    /// Decides the open transaction after a search of all other partitions has found no marker that
+    /// certainly belongs to it.
     ///
-    /// @param mayLackMarkers whether a marker may have been deleted, or its producer expired
+    /// @param endings the producer's markers that the search has found
+    /// @param mayLackMarkers whether the search may have missed a marker, because the marker was
+    ///   deleted or the producer's state in a partition has expired
     Verdict withoutMarker(List<Ending> endings, boolean mayLackMarkers, long nowMs) {
         boolean isRunning = own != null && history.isInProgress(own) && !isOutdated(own);
         if (isRunning && history.epoch() == epoch) {
@@ -274,15 +299,18 @@ final class HangingRules {
                 : new Verdict.Forgotten();
     }
 
-    /// Whether a forgotten transaction is also the one that other partitions have open in its
-    /// epoch, or at least no transaction of that epoch has been committed.
+    /// Whether a transaction that its coordinator has forgotten may also be aborted in the other
+    /// partitions where its producer epoch has an open transaction. That is safe if those are the
+    /// same transaction, or at least if no transaction of that epoch has been committed.
     boolean isForgottenEverywhere(List<Ending> endings) {
         return (bumpsEpochs() || (subject.previous == null && !subject.isPreviousUnknown))
                 && endings.stream().noneMatch(Ending::committed)
                 && attempts.stream().noneMatch(Attempt::commits);
     }
 
-    /// Whether a marker was written after the loss, for an earlier decision.
+    /// Whether a commit marker only repeats the decision of an earlier transaction, and so says
+    /// nothing about the open one. Such a marker was written late, after the coordinator had lost
+    /// records, so its recent timestamp is misleading.
     private boolean isRewritten(Ending ending) {
         return ending.coordinatorEpoch() >= history.coordinatorEpochAfter(epoch)
                 && attempts.stream()
@@ -293,8 +321,9 @@ final class HangingRules {
                                                 == ending.coordinatorEpoch());
     }
 
-    /// Whether the producer has outlived the loss of this partition's addition, and has committed.
-    /// It then had its epoch before the deciding coordinator was elected.
+    /// Whether the transaction was committed in its other partitions only. That happens if the
+    /// coordinator loses the record that added this partition, while the producer keeps running and
+    /// commits. Such a producer got its epoch before the committing coordinator was elected.
     private boolean isCommittedWithoutPartition() {
         if (attempts.isEmpty() || !(attempts.getLast().decision() instanceof Change decision)) {
             return false;
@@ -313,7 +342,8 @@ final class HangingRules {
                 && !isReassigned;
     }
 
-    /// Whether the producer's last transaction up to this one has used epoch bumps.
+    /// Whether the producer gets a new epoch with every transaction (KIP-890), judged by its latest
+    /// transaction in the coordinator's log whose epoch is not above that of the open one.
     boolean bumpsEpochs() {
         return history.changes().reversed().stream()
                 .filter(each -> each.epoch() <= epoch && each.state() == TransactionState.ONGOING)
@@ -322,7 +352,8 @@ final class HangingRules {
                 .orElse(false);
     }
 
-    /// Returns a broker's wall-clock time up to which the transaction had no marker, or 0.
+    /// Returns a wall-clock time up to which no marker of the open transaction can have been
+    /// written in any partition, or 0 if none is known. Uses only timestamps that brokers have set.
     long unmarkedUntilMs() {
         if (own != null) {
             return Math.max(subject.sinceMs(), own.idleSinceMs());
@@ -334,7 +365,9 @@ final class HangingRules {
                 .reduce(subject.sinceMs(), Math::max);
     }
 
-    /// Like [#unmarkedUntilMs], but also trusts the last record's timestamp if it has passed.
+    /// Returns a wall-clock time up to which the transaction was still open. Unlike
+    /// [#unmarkedUntilMs], it also trusts the timestamp of the transaction's last record, which the
+    /// producer may have set, unless that is in the future.
     long openUntilMs(long nowMs) {
         long writtenMs = subject.producer.lastTimestampMs();
         return Math.max(unmarkedUntilMs(), writtenMs <= nowMs ? writtenMs - 1 : 0);

@@ -39,11 +39,12 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the partitions whose last stable offset is stalled, starts a [Resolution] for their open
-/// transactions, and reports those that it leaves.
+/// Finds the partitions whose last stable offset does not advance, and starts a [Resolution] that
+/// tries to end their open transactions. Those that it cannot end are reported to the operator.
 ///
-/// Long transactions are normal, so one is checked at once only if it began under an earlier
-/// leader, as all do that have survived a power failure, or if [TransactionHolds] requests it.
+/// Long transactions are normal, so an open transaction is first checked after a delay. It is
+/// checked at once if it began under an earlier leader, as every transaction that has survived a
+/// power failure did, or if [TransactionHolds] is delaying a request because of it.
 @OwnedBy("its queue")
 public final class HangingTransactionMonitor {
     private static final Logger log = LoggerFactory.getLogger(HangingTransactionMonitor.class);
@@ -52,13 +53,15 @@ public final class HangingTransactionMonitor {
     private static final long RECHECK_MS_MAX = 60_000;
     private static final int TRANSACTIONS_MAX = 1_000;
 
-    /// A last stable offset below the high watermark.
+    /// A period in which an open transaction keeps a partition's last stable offset at one value
+    /// below the high watermark.
     private static final class Stall {
         final long offset;
         final long highWatermark;
         final long sinceMs;
         long dueMs;
-        // The consecutive checks that have left it unresolved.
+        // The number of consecutive checks that could not determine the outcome of a transaction
+        // that blocks this last stable offset.
         int unresolvedChecks;
 
         Stall(LogOffsets offsets, long sinceMs, long dueMs) {
@@ -68,7 +71,9 @@ public final class HangingTransactionMonitor {
             this.dueMs = dueMs;
         }
 
-        /// One check can be wrong while a coordinator moves.
+        /// Whether to report the blocking transaction to the operator. That takes two checks in a
+        /// row without an outcome, because one can be wrong while the coordinator moves to another
+        /// broker.
         boolean needsOperator() {
             return unresolvedChecks > 1;
         }
@@ -87,10 +92,12 @@ public final class HangingTransactionMonitor {
     private Map<TopicPartition, Stall> stalls = Map.of();
     private boolean isRequestQueued;
 
-    /// Checks run one after another, so that two never end the same transaction.
+    /// Completes when the most recently queued check of open transactions has finished. Each check
+    /// waits for the previous one, so that two never end the same transaction.
     private CompletableFuture<Void> lastCheck = CompletableFuture.allOf();
 
-    /// The last stable offsets of the partitions that need an operator.
+    /// The last stable offset of each partition with a hanging transaction that only an operator
+    /// can end.
     private volatile Map<TopicPartition, Long> hanging = Map.of();
 
     /// @param statePartitions maps a transactional ID to its partition of `__transaction_state`
@@ -135,7 +142,8 @@ public final class HangingTransactionMonitor {
         scheduleCheck();
     }
 
-    /// One check serves all requests that arrive before it begins.
+    /// Queues a check of the open transactions for which [TransactionHolds] is delaying requests,
+    /// unless one is already queued. That check covers all that are requested before it begins.
     private void enqueueRequested() {
         if (!isRequestQueued) {
             isRequestQueued = true;
@@ -148,12 +156,14 @@ public final class HangingTransactionMonitor {
         inquiry.queue().schedule(intervalMs, () -> enqueue(this::checkStalls));
     }
 
-    /// Returns the number of partitions with a transaction that needs an operator. Thread-safe.
+    /// Returns the number of partitions with a hanging transaction that only an operator can end.
+    /// Thread-safe.
     public long partitionCount() {
         return hanging.size();
     }
 
-    /// Adds those partitions, unless their transaction has ended since the last check. Thread-safe.
+    /// Adds a problem to the node's report for each partition with a hanging transaction that only
+    /// an operator can end, unless that transaction has ended since the last check. Thread-safe.
     public void addTo(NodeReport.Builder report) {
         hanging.forEach((id, offset) -> {
             if (partitions.get(id) instanceof Partition partition
@@ -195,7 +205,8 @@ public final class HangingTransactionMonitor {
                 });
     }
 
-    /// A producer may commit until it is fenced, so only a second resolution aborts its
+    /// Checks open transactions, and then checks those again whose producers the first pass has
+    /// fenced. A producer may commit until it is fenced, so only the second pass can abort its
     /// transaction.
     private CompletableFuture<Resolution.Result> resolve(List<OpenTransaction> transactions) {
         return resolveOnce(transactions)
@@ -232,7 +243,8 @@ public final class HangingTransactionMonitor {
         var current = new TreeMap<TopicPartition, Stall>();
         for (Partition partition : partitions.all()) {
             LogOffsets offsets = partition.log().offsets();
-            // The transactions of a mirror have their coordinators in the source cluster.
+            // Mirrored partitions are skipped, because the coordinators of their transactions are
+            // in the source cluster.
             if (offsets.lastStableOffset() < offsets.highWatermark()
                     && partition.mirror() == null
                     && partition.leadership() instanceof Leading leading) {

@@ -12,11 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/// Reads a partition backward from its leader, in growing windows, and keeps the entries that a
-/// function extracts from its batches. A later read continues where the previous one has stopped.
+/// Reads a partition backward through Fetch requests to its leader, in offset ranges ("windows")
+/// that double in size. It keeps only the entries that a function extracts from the batches. A
+/// later read continues backward from where the previous one has stopped.
 @OwnedBy("the queue of its inquiry")
 final class LogTail<T> {
-    /// The end offset that stands for the high watermark.
+    /// Pass this as the end offset to read backward from the partition's high watermark.
     static final long LATEST = -1;
 
     private static final long EARLIEST = -2;
@@ -29,13 +30,15 @@ final class LogTail<T> {
     private final BiConsumer<RecordBatchView, List<T>> extract;
     private final List<T> entries = new ArrayList<>();
     private long startOffset = EARLIEST;
-    // All batches from this offset on have been read.
+    // The lowest offset that the backward read has reached. All later batches have been read.
     private long position;
     private long windowOffsets = WINDOW_OFFSETS_MIN;
     private long bytes;
     private boolean isCompacted;
 
-    /// @param extract adds the entries of a batch to those of the preceding batches in its window
+    /// @param endOffset the offset from which to read backward, exclusive, or [#LATEST]
+    /// @param extract appends the entries of a batch to a list, which holds those of the preceding
+    ///   batches in the same offset range
     LogTail(
             ClusterInquiry inquiry,
             TopicPartition partition,
@@ -47,7 +50,8 @@ final class LogTail<T> {
         this.extract = extract;
     }
 
-    /// Returns the entries in log order, once they suffice or the log start is reached.
+    /// Reads further backward until `isEnough` accepts the entries or the log start is reached, and
+    /// returns all entries so far in log order.
     CompletableFuture<List<T>> readUntil(Predicate<List<T>> isEnough) {
         return resolve(position)
                 .thenAccept(offset -> position = offset)
@@ -56,7 +60,8 @@ final class LogTail<T> {
                 .thenCompose(_ -> readWindows(isEnough));
     }
 
-    /// Looks up `LATEST` and `EARLIEST`, and returns any other offset as it is.
+    /// Converts `LATEST` or `EARLIEST` into an actual offset with a ListOffsets request. Returns
+    /// any other offset as it is.
     private CompletableFuture<Long> resolve(long offset) {
         return offset < 0
                 ? inquiry.offsetAt(partition, offset)
@@ -76,7 +81,8 @@ final class LogTail<T> {
         return isCompacted;
     }
 
-    /// Whether the read has ended at deleted records.
+    /// Whether the backward read has reached a log start offset above 0, so that earlier records
+    /// existed but are deleted.
     boolean isCutOff() {
         return startOffset > 0 && position <= startOffset;
     }
@@ -96,7 +102,9 @@ final class LogTail<T> {
                 });
     }
 
-    /// A batch belongs to the window that has its last offset.
+    /// Fetches the batches from `offset` up to the part of the log that was already read, and adds
+    /// their entries to `window`. A batch that spans two such ranges counts only in the one that
+    /// has its last offset.
     private CompletableFuture<Void> readWindow(long offset, List<T> window) {
         if (bytes > BYTES_MAX || entries.size() + window.size() > ENTRIES_MAX) {
             throw ClusterInquiry.failure(

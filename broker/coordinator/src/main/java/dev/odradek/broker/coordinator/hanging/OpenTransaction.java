@@ -5,11 +5,13 @@ import dev.odradek.log.ActiveProducer;
 
 /// A transaction that is open in a partition that this broker leads.
 ///
-/// @param openMs a lower bound of its age
-/// @param isAwaited whether a write or a marker waits for its resolution
+/// @param producer the producer's state in the partition when the transaction was found
+/// @param openMs a lower bound of the time for which it has been open
+/// @param isAwaited whether a produce request or a marker is being delayed until it is resolved
 record OpenTransaction(
         Partition partition, ActiveProducer producer, long openMs, boolean isAwaited) {
-    /// Whether it is still open, and has no further records.
+    /// Whether this broker still leads the partition, the transaction is still open, and its
+    /// producer has written nothing there since this object was created.
     boolean isUnchanged() {
         return partition.isLeader()
                 && producer.equals(partition.log().activeProducer(producer.producerId()));

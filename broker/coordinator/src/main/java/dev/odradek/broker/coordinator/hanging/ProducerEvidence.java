@@ -16,16 +16,19 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the logs that may show the outcome of one producer's open transactions. Their partitions
-/// share the reads.
+/// Reads the logs that may show whether one producer's open transactions were committed or aborted:
+/// their own partitions, the coordinator's log, and the producer's other partitions. If the
+/// producer has open transactions in several partitions, they share what has been read.
 @OwnedBy("the queue of its inquiry")
 final class ProducerEvidence {
-    /// A search goes back at least this much further than the clocks require.
+    /// A search for markers starts at least this long before the earliest timestamp that the marker
+    /// can have, to allow for inaccurate clocks.
     private static final long MARGIN_MS = 60_000;
 
     private static final long PREVIOUS_BYTES_MAX = 64 << 20;
 
-    /// The result of a search for markers.
+    /// The result of searching other partitions for a producer's transaction markers: the markers
+    /// found, the partitions that could not be read, and whether a marker may have been deleted.
     static final class Markers {
         final List<Ending> endings = new ArrayList<>();
         final Map<TopicPartition, RequestFailedException> failures = new TreeMap<>();
@@ -46,12 +49,14 @@ final class ProducerEvidence {
         this.producerId = producerId;
     }
 
-    /// Returns the epoch of the coordinator whose log was read, or 0.
+    /// Returns the leader epoch of the producer's `__transaction_state` partition, or 0 if that
+    /// partition has not been read.
     int coordinatorEpoch() {
         return coordinatorEpoch;
     }
 
-    /// Finds the marker that precedes a transaction in its own partition.
+    /// Reads the partition of an open transaction backward to find the producer's previous marker,
+    /// and returns what that partition shows about the transaction.
     CompletableFuture<Subject> subjectOf(OpenTransaction open, Resolution.Limits limits) {
         long startMs = limits.startMs();
         ActiveProducer producer = open.producer();
@@ -83,7 +88,11 @@ final class ProducerEvidence {
                 });
     }
 
-    /// @param checked the partitions of all subjects
+    /// Reads the producer's records in `__transaction_state` backward, as far as needed, and
+    /// returns the rules that decide the open transaction from them.
+    ///
+    /// @param view the producer's state at its coordinator, or null if no coordinator lists it
+    /// @param checked all partitions in which an open transaction of this producer is being checked
     CompletableFuture<HangingRules> rulesFor(
             Subject subject,
             @Nullable CoordinatorView view,
@@ -120,7 +129,8 @@ final class ProducerEvidence {
                 .thenApply(found -> new CoordinatorHistory(found, coordinatorEpoch));
     }
 
-    /// Searches the other partitions for the markers that may have ended a transaction.
+    /// Searches the producer's other partitions for the markers that may have ended a transaction
+    /// that is still open in one partition.
     ///
     /// @param states the producer's state in each partition that has one
     CompletableFuture<Markers> markersOf(
@@ -138,13 +148,14 @@ final class ProducerEvidence {
                 .thenApply(_ -> search.found);
     }
 
-    /// The search for the markers of one transaction.
+    /// Searches other partitions for the commit or abort markers of one open transaction.
     private final class MarkerSearch {
         private final Markers found = new Markers();
         private final short epoch;
         private final boolean bumpsEpochs;
         private final long openUntilMs;
-        // An earlier marker belongs to an earlier transaction.
+        // A marker with a timestamp below this one belongs to an earlier transaction of the
+        // producer.
         private final long markerMsMin;
         private final long fromMs;
 
@@ -153,14 +164,17 @@ final class ProducerEvidence {
             this.bumpsEpochs = rules.bumpsEpochs();
             this.openUntilMs = rules.openUntilMs(nowMs);
             this.markerMsMin = rules.unmarkedUntilMs() - HangingRules.SKEW_MS;
-            // The earlier time is safe if the producer's clock is ahead, or the coordinator's
-            // record is from after the loss.
+            // Search from the earlier of the two times. Either can be too late: the producer's
+            // clock may be ahead, and the coordinator's record may have been written after the loss
+            // of records.
             long earlierMs = Math.min(openUntilMs, Math.max(0, producer.lastTimestampMs()));
-            // Rounded down, so that the searches for all partitions share their lookups.
+            // The start time is rounded down, so that the searches for a producer's open
+            // transactions in different partitions can share their ListOffsets results.
             this.fromMs = Math.max(0, earlierMs / MARGIN_MS - 1) * MARGIN_MS;
         }
 
-        /// Whether the producer's state in a partition shows that the marker is not there.
+        /// Whether a partition need not be read, because the producer's state there shows that it
+        /// has no marker of the open transaction.
         boolean excludes(ActiveProducer state) {
             boolean isOpen = state.transactionFirstOffset() >= 0;
             boolean hasMarker = state.coordinatorEpoch() >= 0;
@@ -182,7 +196,11 @@ final class ProducerEvidence {
                     .exceptionally(ClusterInquiry.onFailure(e -> found.failures.put(id, e)));
         }
 
-        /// @param fromOffset the first offset with a timestamp in question, or -1 if there is none
+        /// Whether a partition has been read far enough backward to have found any marker of the
+        /// open transaction, together with the records that the marker ends.
+        ///
+        /// @param fromOffset the first offset whose timestamp is recent enough for that marker, or
+        ///   -1 if all records are older
         private boolean suffice(List<ProducerTrace> traces, LogTail<?> tail, long fromOffset) {
             boolean hasAllRecent = fromOffset < 0 || tail.position() <= fromOffset;
             boolean lacksRecordsOfMarker =
@@ -200,7 +218,8 @@ final class ProducerEvidence {
                             && trace.timestampMs() < markerMsMin);
         }
 
-        /// Whether the transaction's marker may have preceded all remaining traces.
+        /// Whether the open transaction's marker may have been in the deleted start of a partition,
+        /// before all of the producer's batches that remain there.
         private boolean mayFollowMarker(List<ProducerTrace> traces, ActiveProducer state) {
             return state.lastTimestampMs() > openUntilMs
                     && (traces.isEmpty() || traces.getFirst().marker() != null)

@@ -9,14 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A marker of a producer in a partition, or a run of its records in one epoch.
+/// An entry in the summary of what one producer has written to a partition: either a transaction
+/// marker, or consecutive data batches with the same producer epoch.
 ///
-/// @param marker null for records
-/// @param timestampMs the leader's wall-clock time of a marker
+/// @param marker null for data batches
+/// @param timestampMs the leader's wall-clock time when it wrote the marker; 0 for data batches
 record ProducerTrace(short epoch, @Nullable EndTxnMarker marker, long timestampMs) {
     private static final int MARKER_BYTES_MAX = 1024;
 
-    /// A marker that has ended records of the epoch in question.
+    /// A commit or abort marker, found in another partition, that has ended a transaction with the
+    /// same producer epoch as the open transaction that is being checked.
+    ///
+    /// @param epoch the producer epoch of the marker itself, which can be higher
     record Ending(
             TopicPartition partition,
             short epoch,
@@ -24,7 +28,8 @@ record ProducerTrace(short epoch, @Nullable EndTxnMarker marker, long timestampM
             int coordinatorEpoch,
             long timestampMs) {}
 
-    /// Adds the trace that a producer has left in a batch, if any.
+    /// Appends an entry to `traces` if the batch belongs to the producer. Consecutive data batches
+    /// with the same producer epoch share one entry.
     static void extract(long producerId, RecordBatchView batch, List<ProducerTrace> traces) {
         if (batch.producerId() != producerId) {
             return;
@@ -44,8 +49,9 @@ record ProducerTrace(short epoch, @Nullable EndTxnMarker marker, long timestampM
         }
     }
 
-    /// Returns the markers that follow records of an epoch. A commit of the next epoch also counts
-    /// without any records, which compaction or retention may have removed.
+    /// Returns the markers in a partition that end the producer's records of `epoch`. With an epoch
+    /// bump per transaction (KIP-890), a commit marker of the next epoch counts even without such
+    /// records, because compaction or retention may have removed them.
     static List<Ending> endings(
             TopicPartition partition,
             List<ProducerTrace> traces,

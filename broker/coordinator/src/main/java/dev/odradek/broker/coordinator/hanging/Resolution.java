@@ -30,24 +30,32 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies the [HangingRules] once to some open transactions: queries their coordinators, reads the
-/// coordinators' logs, searches all partitions for markers if necessary, and writes the missing
-/// markers. In this order, a search sees each marker of a producer that the log shows as fenced.
+/// Makes one attempt to end some open transactions by the [HangingRules]. It queries their
+/// coordinators, reads the coordinators' logs, searches all partitions for markers if necessary,
+/// and writes the missing markers.
+///
+/// The order matters. If a coordinator's log shows a producer as fenced, a search that starts
+/// afterward sees every marker of that producer.
 @OwnedBy("the queue of its inquiry")
 final class Resolution {
     private static final Logger log = LoggerFactory.getLogger(Resolution.class);
 
+    /// The settings and times that apply to one check of open transactions.
+    ///
     /// @param timeoutMsMax `transaction.max.timeout.ms`
     /// @param mayBeHidden whether an authorizer may hide transactional IDs from this broker
     /// @param expirationMs `producer.id.expiration.ms`
     /// @param startMs the wall-clock time at which this broker has started
-    /// @param nowMs wall-clock time
+    /// @param nowMs the wall-clock time at which the check begins
     record Limits(
             long timeoutMsMax, boolean mayBeHidden, long expirationMs, long startMs, long nowMs) {}
 
+    /// The transactions that one check could not end.
+    ///
     /// @param unresolved the hanging transactions that stay open, each with the reason
-    /// @param failed the transactions whose check has failed
-    /// @param fenced the transactions that the next resolution can abort
+    /// @param failed the transactions for which a request or a log read has failed
+    /// @param fenced the transactions whose producers this check has tried to fence, so that the
+    ///   next check can abort them
     record Result(
             Map<OpenTransaction, String> unresolved,
             Set<OpenTransaction> failed,
@@ -57,7 +65,8 @@ final class Resolution {
         }
     }
 
-    /// A transaction that its coordinator's log does not decide.
+    /// An open transaction whose outcome its coordinator's log does not show, so that other
+    /// partitions must be searched for its markers.
     private record Undecided(OpenTransaction open, HangingRules rules) {}
 
     private final ClusterInquiry inquiry;
@@ -74,8 +83,9 @@ final class Resolution {
     private ClusterInquiry.Coordinators coordinators =
             new ClusterInquiry.Coordinators(Map.of(), List.of());
 
-    /// @param markers writes a marker; one that fails leaves its transaction to the next check
-    /// @param sender writes markers to partitions that are not being checked
+    /// @param markers writes a marker to the partition of an open transaction. If the write fails,
+    ///   the transaction stays open until the next check
+    /// @param sender sends abort markers to the producer's other partitions, on any broker
     Resolution(
             ClusterInquiry inquiry,
             TransactionHolds holds,
@@ -92,7 +102,9 @@ final class Resolution {
         transactions.forEach(each -> partitionsOf(each).add(each.partition().topicPartition()));
     }
 
-    /// @return fails only for a bug
+    /// Checks the transactions, and starts writing the markers that are missing.
+    ///
+    /// @return a future that fails only because of a bug; failed requests are part of the result
     CompletableFuture<Result> run() {
         return inquiry.coordinatorsOf(producersOf(transactions.stream()))
                 .thenAccept(found -> coordinators = found)
@@ -109,7 +121,8 @@ final class Resolution {
                 .thenApply(_ -> result);
     }
 
-    /// Runs a step whose failure does not affect the other transactions.
+    /// Runs one step of the check of a transaction, unless that has ended meanwhile. A failed
+    /// request is recorded for this transaction, and does not stop the checks of the others.
     private CompletableFuture<Void> step(
             OpenTransaction open, Supplier<CompletableFuture<Void>> step) {
         return CompletableFuture.allOf()
@@ -180,7 +193,9 @@ final class Resolution {
                 each.rules.withoutMarker(
                         found.endings, found.mayBeDeleted || mayHaveExpired, limits.nowMs());
         if (verdict instanceof Verdict.Known) {
-            // An unrelated partition that is offline must not delay the coordinator.
+            // The coordinator will end the transaction, so only failed reads of that transaction's
+            // own partitions count. An unrelated partition that is offline must not delay the
+            // coordinator's markers.
             found.failures.keySet().retainAll(listed);
         }
         if (!found.failures.isEmpty()) {
@@ -210,8 +225,9 @@ final class Resolution {
                 "its coordinator has forgotten it, its producer is fenced, and no partition has its commit");
     }
 
-    /// Aborts a transaction in its other partitions. A leader that runs Kafka or a release up to
-    /// 1.1.0 would add it to the producer's next transaction.
+    /// Aborts a transaction that its coordinator has forgotten in the other partitions where it is
+    /// open. If their leaders run Kafka, or Odradek up to 1.1.0, they would otherwise make its
+    /// records part of the producer's next transaction.
     private void abortElsewhere(OpenTransaction open, Map<TopicPartition, ActiveProducer> states) {
         Set<TopicPartition> handled = partitionsOf(open);
         states.forEach((id, state) -> {
@@ -237,7 +253,9 @@ final class Resolution {
         });
     }
 
-    /// Fences the producer of a forgotten transaction, unless it may still commit it.
+    /// Bumps the epoch of a producer whose open transaction the coordinator has forgotten, so that
+    /// the next check can abort the transaction. Does nothing while the producer may still commit
+    /// it, unless a produce request or marker is already waiting for the transaction to end.
     private CompletableFuture<Void> fence(OpenTransaction open, CoordinatorView view) {
         holds.onHanging(open);
         if (!open.isAwaited() && (view.isInProgress() || open.openMs() < view.timeoutMs())) {
@@ -250,7 +268,8 @@ final class Resolution {
         if (!fencedProducers.add(view.producerId())) {
             return CompletableFuture.allOf();
         }
-        // A search takes a while, and a fence would abort a transaction that has begun meanwhile.
+        // Query the coordinator again first. The search for markers takes a while, and fencing
+        // would abort a new transaction that the producer has begun meanwhile.
         return inquiry.coordinatorsOf(Set.of(view.producerId()))
                 .thenCompose(now ->
                         open.isUnchanged() && view.equals(now.views().get(view.producerId()))
@@ -266,7 +285,8 @@ final class Resolution {
         ActiveProducer producer = open.producer();
         int coordinatorEpoch = Math.max(0, producer.coordinatorEpoch());
         if (epoch == producer.epoch()) {
-            // Otherwise, its timestamp would make it the marker of a later transaction in this
+            // Give the marker the current coordinator epoch. With an older one, a later check would
+            // take it, by its timestamp, for the marker of a later transaction in this producer
             // epoch.
             coordinatorEpoch = Math.max(coordinatorEpoch, evidenceOf(open).coordinatorEpoch());
         }
@@ -285,7 +305,8 @@ final class Resolution {
         if (!failure.error().retriable() && failure.error() != ErrorCode.BROKER_NOT_AVAILABLE) {
             holds.onUncheckable(open);
         }
-        // A coordinator that cannot be reached may still end it.
+        // Report the transaction as unresolved only if its coordinator has responded, and will not
+        // end it. A coordinator that cannot be reached may still do so.
         if (viewOf(open) instanceof CoordinatorView view
                 && (!view.mayEnd(open) || holds.isHanging(open))) {
             result.unresolved.put(open, "a check failed because " + failure.reason());
@@ -300,7 +321,8 @@ final class Resolution {
         return coordinators.views().get(open.producer().producerId());
     }
 
-    /// Returns the partitions in which the same producer is being checked or aborted.
+    /// Returns the mutable set of partitions in which this check examines or aborts a transaction
+    /// of the same producer.
     private Set<TopicPartition> partitionsOf(OpenTransaction open) {
         return partitions.computeIfAbsent(open.producer().producerId(), _ -> new HashSet<>());
     }

@@ -18,23 +18,29 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Holds back the writes and markers that may not belong to an open transaction, and requests a
-/// [Resolution] of that transaction.
+/// Delays the produce requests and markers that may belong to another transaction than the one that
+/// their producer has open in the partition. It also requests a check of that open transaction,
+/// which a [Resolution] carries out. The epochs in the table are producer epochs, relative to that
+/// of the open transaction.
 ///
-/// | arrival | waits |
+/// | what arrives | how long it waits |
 /// | --- | --- |
-/// | records of a later epoch, or a marker that skips an epoch | until the transaction has ended |
-/// | an abort that skips just one, as from Kafka 4.0.0 (KAFKA-19367) | for one check |
+/// | records of a later epoch, or a marker that skips an epoch | until the open transaction has ended |
+/// | an abort marker that skips just one epoch, as from Kafka 4.0.0 (KAFKA-19367) | for one check |
 /// | a marker of the next epoch, except a commit of transaction version 2 | for one check |
-/// | records or a marker of the same epoch without epoch bumps, if [#usesTimestamps] | for one check |
+/// | records or a marker of the same epoch before transaction version 2, if [#usesTimestamps] | for one check |
 ///
-/// The last two are normal, so they wait only if the transaction began under an earlier leader.
+/// The last two also occur when no records were lost, so they wait only if the open transaction
+/// began under an earlier leader.
 @OwnedBy("any thread")
 public final class TransactionHolds implements TransactionGate {
-    /// The longest wait of a normal arrival, if its check keeps failing.
+    /// The longest delay of a produce request or marker that probably belongs to the open
+    /// transaction, if the checks of that transaction keep failing. It is then let through.
     private static final long FAILING_MS_MAX = 30_000;
 
-    /// The same if its check is only slow, as behind those of thousands of other producers.
+    /// The longest delay of a produce request or marker that probably belongs to the open
+    /// transaction, if the check of that transaction is only slow, for example because it is queued
+    /// after those of thousands of other producers.
     private static final long CHECKING_MS_MAX = 300_000;
 
     private static final int ABORT_BUMPS_MAX = 2;
@@ -44,11 +50,13 @@ public final class TransactionHolds implements TransactionGate {
 
     private record Key(TopicPartition partition, long producerId) {}
 
-    /// The findings about one open transaction in one leader epoch.
+    /// The results of checking one open transaction, and the state of the requests that are delayed
+    /// because of it. Valid for one leader epoch of the partition.
     private static final class Hold {
         final OpenTransaction open;
         final int leaderEpoch;
-        // The highest producer epoch in which the coordinator may continue or end the transaction.
+        // Produce requests and markers up to this producer epoch are let through, because the
+        // coordinator may continue or end the open transaction with them. -1 until that is known.
         int admittedEpoch = -1;
         boolean isHanging;
         boolean isRequested;
@@ -76,26 +84,32 @@ public final class TransactionHolds implements TransactionGate {
     @GuardedBy("this")
     private final Map<Key, Hold> holds = new LinkedHashMap<>();
 
-    /// @param mayHaveLostRecords false if this broker has started with all that it had written
+    /// @param mayHaveLostRecords false if this broker's logs certainly kept all their records when
+    ///   it last stopped
     public TransactionHolds(Clock clock, Supplier<ClusterImage> image, boolean mayHaveLostRecords) {
         this.mayHaveLostRecords = mayHaveLostRecords;
         this.clock = clock;
         this.image = image;
     }
 
-    /// Sets the action that runs, on any thread, when [#requested] has a new transaction.
+    /// Sets the callback that runs, on any thread, when a delayed produce request or marker needs a
+    /// check of an open transaction. [#requested] then returns that transaction.
     void onRequest(Runnable action) {
         onRequest = action;
     }
 
-    /// Whether timestamps may overrule the coordinator. Markers and coordinator records must take
-    /// them from the same clock. Even that clock can step, so a loss must be possible too.
+    /// Whether a comparison of timestamps may end a transaction that its coordinator still has in
+    /// progress. Markers and coordinator records must then get their timestamps from the same
+    /// clock, so this must be the only broker. Even one clock can jump, so the broker must also
+    /// have possibly lost records before it started.
     boolean usesTimestamps() {
         observeBrokers();
         return mayHaveLostRecords && !hasSeenOtherBrokers;
     }
 
-    /// Notes whether there are other brokers, whose transactions outlast their registration.
+    /// Remembers if the cluster has more than one broker. This is never reset, because the
+    /// timestamps that another broker gave to markers and coordinator records remain after it is
+    /// unregistered.
     void observeBrokers() {
         if (image.get().brokers().size() > 1) {
             hasSeenOtherBrokers = true;
@@ -162,7 +176,9 @@ public final class TransactionHolds implements TransactionGate {
         int bumps = end.producerEpoch() - open.epoch();
         boolean bumpsEpochs = end.transactionVersion() >= CoordinatorHistory.EPOCH_BUMPS_SINCE;
         return switch (bumps) {
-            // An operator's abort repeats the coordinator epoch that the partition knows.
+            // A marker with the open transaction's producer epoch is delayed only if it comes from
+            // a newer coordinator. An operator's abort is not: it has the coordinator epoch that
+            // the partition already knows.
             case 0 ->
                     !bumpsEpochs
                             && isInherited(partition, open)
@@ -174,10 +190,12 @@ public final class TransactionHolds implements TransactionGate {
         };
     }
 
-    /// Whether an arrival must wait. If so, requests a check.
+    /// Whether a produce request or marker must be delayed because of its producer's open
+    /// transaction. If so, also requests a check of that transaction when one is due.
     ///
-    /// @param epoch the producer epoch that a check must have admitted
-    /// @param isLater whether the arrival certainly belongs to a later transaction
+    /// @param epoch the request passes once a check has let this producer epoch through
+    /// @param isLater whether the request certainly belongs to a later transaction than the open
+    ///   one
     private boolean delays(Partition partition, ActiveProducer open, int epoch, boolean isLater) {
         long nowMs = clock.monotonicMs();
         synchronized (this) {
@@ -201,7 +219,8 @@ public final class TransactionHolds implements TransactionGate {
         return true;
     }
 
-    /// Returns the transactions for which an arrival has requested a check.
+    /// Returns the open transactions that need a check now, because a produce request or marker is
+    /// being delayed for them.
     synchronized List<OpenTransaction> requested() {
         removeEnded();
         var requested = new ArrayList<OpenTransaction>();
@@ -220,7 +239,8 @@ public final class TransactionHolds implements TransactionGate {
         holds.values().removeIf(hold -> !hold.isCurrent());
     }
 
-    /// Whether an arrival has waited for a transaction, and has not been admitted.
+    /// Whether a produce request or marker has been delayed because of this producer's open
+    /// transaction in the partition, and no check has let it through since.
     synchronized boolean isAwaited(Partition partition, long producerId) {
         return holds.get(new Key(partition.topicPartition(), producerId)) instanceof Hold hold
                 && hold.isCurrent()
@@ -231,7 +251,8 @@ public final class TransactionHolds implements TransactionGate {
         return find(open) instanceof Hold hold && hold.isHanging;
     }
 
-    /// Admits the arrivals up to a producer epoch, because they belong to the transaction.
+    /// Lets produce requests and markers up to a producer epoch through, because a check has found
+    /// that the coordinator knows the open transaction, so that they belong to it.
     synchronized void onKnown(OpenTransaction open, int epoch) {
         if (find(open) instanceof Hold hold && epoch > hold.admittedEpoch) {
             hold.admittedEpoch = epoch;
@@ -240,29 +261,34 @@ public final class TransactionHolds implements TransactionGate {
         }
     }
 
-    /// Admits the normal arrivals, because no check of the transaction can succeed.
+    /// Stops delaying the produce requests and markers that probably belong to the open
+    /// transaction, because no check of it can succeed, for example for lack of permissions. Has no
+    /// effect if the transaction is already known to hang.
     synchronized void onUncheckable(OpenTransaction open) {
         if (find(open) instanceof Hold hold && !hold.isHanging) {
             onKnown(open, open.producer().epoch() + ABORT_BUMPS_MAX);
         }
     }
 
-    /// Shortens the wait of the normal arrivals, because a check has failed.
+    /// Records that a check of the open transaction has failed. Produce requests and markers that
+    /// probably belong to it then wait at most [#FAILING_MS_MAX].
     synchronized void onFailed(OpenTransaction open) {
         if (find(open) instanceof Hold hold) {
             hold.waitMsMax = FAILING_MS_MAX;
         }
     }
 
-    /// Notes that no marker of the coordinator may decide the transaction.
+    /// Marks the open transaction as hanging. The coordinator's markers belong to other
+    /// transactions then, so they must not end this one, however long they have waited.
     synchronized void onHanging(OpenTransaction open) {
         if (find(open) instanceof Hold hold) {
             hold.isHanging = true;
         }
     }
 
-    /// Whether the caller may write the transaction's marker. A second one in flight could end the
-    /// producer's next transaction.
+    /// Claims the right to write the marker that ends an open transaction. Returns false if the
+    /// transaction has changed since it was checked, or if such a marker is already in flight: a
+    /// second one could end the producer's next transaction.
     synchronized boolean startMarking(OpenTransaction open) {
         if (!open.isUnchanged() || !(find(open) instanceof Hold hold) || hold.isMarking) {
             return false;
@@ -272,16 +298,19 @@ public final class TransactionHolds implements TransactionGate {
         return true;
     }
 
-    /// Notes that the write of a marker has succeeded or failed.
+    /// Releases the claim of [#startMarking], after the write of the transaction's marker has
+    /// succeeded or failed.
     synchronized void onMarked(OpenTransaction open) {
         if (find(open) instanceof Hold hold) {
             hold.isMarking = false;
         }
     }
 
-    /// Sets the time from which an arrival requests the next check.
+    /// Records that a requested check of an open transaction has finished, and sets the backoff
+    /// before a delayed produce request or marker may request the next one.
     ///
-    /// @param needsOperator whether the next check would probably read the same logs in vain
+    /// @param needsOperator whether the outcome is unknown although no request failed. The backoff
+    ///   then has no limit, because the next check would probably read the same logs in vain
     synchronized void onChecked(OpenTransaction open, boolean needsOperator) {
         if (find(open) instanceof Hold hold) {
             hold.isRequested = false;
@@ -311,7 +340,9 @@ public final class TransactionHolds implements TransactionGate {
                         known != null && known.isCurrent() ? known : new Hold(partition, open));
     }
 
-    /// The transactions of a mirror have their coordinators in the source cluster.
+    /// Returns the producer's state if it has an open transaction in a partition that this broker
+    /// leads, otherwise null. Mirrored partitions also return null, because the coordinators of
+    /// their transactions are in the source cluster.
     private static @Nullable ActiveProducer openIn(Partition partition, long producerId) {
         return partition.log().activeProducer(producerId) instanceof ActiveProducer producer
                         && producer.transactionFirstOffset() >= 0
