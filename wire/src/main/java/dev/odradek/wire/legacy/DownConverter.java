@@ -26,8 +26,8 @@ public final class DownConverter {
     /// each byte of its size limit.
     private static final int WORK_PER_BYTE = 4;
 
-    /// Weights the work for records before the fetch offset: skipping this many bytes costs about
-    /// as much as converting one.
+    /// Skipping this many bytes of records before the fetch offset costs about as much as
+    /// converting one byte.
     private static final int SKIPPED_PER_WORK = 4;
 
     /// The header checksum byte for the lz4 frames that we write in magic 0. Clients of magic 0
@@ -44,22 +44,23 @@ public final class DownConverter {
     private long responseBytes;
     private long workBytes;
 
-    // The current partition.
+    // The state of the partition that is being converted.
     private ByteBuf messages = Unpooled.EMPTY_BUFFER;
     private long fetchOffset;
     private int bytesMax;
     private int records;
     // The work spent on skipping records before the fetch offset, less that spent on converting.
-    // While it is positive, the work limit does not end the message set. Otherwise a consumer would
-    // get few records from deep within a batch, and the total cost of skipping would be quadratic.
+    // While it is positive, the limit on a response's work (WORK_PER_BYTE) does not end the message
+    // set. Otherwise a consumer would get few records from deep within a batch, and the total cost
+    // of skipping would be quadratic.
     private long owedWorkBytes;
 
-    // The current batch.
+    // The state of the batch that is being converted.
     private Compression compression = Compression.NONE;
     private int attributes;
     private boolean isFirst;
 
-    // The inner messages of the next wrapper.
+    // The inner messages of the next compressed wrapper message.
     private final ByteBuf wrapped = Unpooled.buffer(0);
     private int wrappedRecords;
     private long firstOffset;
@@ -168,8 +169,8 @@ public final class DownConverter {
     }
 
     private boolean addMessages(RecordBatchView batch) {
-        // Allow only a quarter of the size limit, because all records of the batch are decoded at
-        // once, and the objects of small records take several times their size.
+        // Allow only a quarter of the record size limit, because all records of the batch are
+        // decoded at once, and the objects of small records take several times their size.
         for (LegacyRecord record : LegacyBatches.records(batch, recordBytesMax / 4)) {
             if (isWanted(record.offset(), sizeOf(record.key()) + sizeOf(record.value()))
                     && !append(
@@ -228,7 +229,7 @@ public final class DownConverter {
     /// Keeps the message that was just written at index `at` if it fits the message set, and
     /// otherwise removes it.
     ///
-    /// @return whether another one may follow
+    /// @return whether another message may follow
     private boolean keep(int at, int convertedRecords) {
         if (!isFirst && messages.writerIndex() > bytesMax) {
             messages.writerIndex(at);
@@ -239,7 +240,7 @@ public final class DownConverter {
         return !isFull() || (owedWorkBytes > 0 && responseBytes < responseBytesMax);
     }
 
-    /// @return the index of the message
+    /// Appends a message to `target`, and returns the index at which it starts.
     private int writeMessage(
             ByteBuf target,
             long offset,

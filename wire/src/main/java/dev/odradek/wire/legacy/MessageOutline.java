@@ -60,7 +60,7 @@ record MessageOutline(
         return new MessageOutline(offset, length, attributes, timestampMs, key, value);
     }
 
-    /// @return null if the span does not end by `endAt`
+    /// Consumes a key or value, and returns its location, or null if it does not end by `endAt`.
     private static @Nullable Span readSpan(MessageStream in, long endAt) throws IOException {
         long at = in.position() + Integer.BYTES;
         if (at > endAt) {

@@ -25,10 +25,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the last records and offsets for a planned stop, and checks that the source is idle.
+/// Copies the last records and offsets for `stop` without `--now`, and checks that the source is
+/// idle.
 final class FinalCopy {
-    /// The time for which the source's end offsets and group offsets must stay unchanged before the
-    /// mirrors are closed, because closing cannot be undone.
+    /// The time for which the source's end offsets and group offsets must stay unchanged before
+    /// [#close] ends the copying, which cannot be undone.
     private static final long QUIET_MS = 3_000;
 
     private static final String WAYS_OUT =
@@ -94,7 +95,7 @@ final class FinalCopy {
                 .thenAccept(FinalCopy::requireNone);
     }
 
-    /// Fails if the source has changed since [#close].
+    /// Fails if the source's end offsets or group offsets have changed since [#close] read them.
     CompletableFuture<?> requireUnchanged() {
         return readSource()
                 .thenAccept(round -> {
@@ -106,9 +107,9 @@ final class FinalCopy {
                 });
     }
 
-    /// Whether `round` differs from the previous reading of the source only by lower end offsets or
-    /// missing groups, which stale responses can explain: a new leader can report a lower end
-    /// before Kafka 2.2, and a group is not listed while its coordinator changes.
+    /// Whether the snapshot `round` differs from the source's previous one only by lower end
+    /// offsets or missing groups, which stale responses can explain: a new leader can report a
+    /// lower end before Kafka 2.2, and a group is not listed while its coordinator changes.
     private boolean mayBeStale(GroupRound round) {
         return last.offsets().entrySet().containsAll(round.offsets().entrySet())
                 && round.ends().entrySet().stream()
@@ -116,8 +117,9 @@ final class FinalCopy {
                                 end.getValue() <= last.ends().getOrDefault(end.getKey(), -1L));
     }
 
-    /// Returns warnings about differences between the clusters that do not prevent the stop:
-    /// skipped topics, and partitions that start later on the target.
+    /// Returns warnings about differences between the clusters that do not prevent stopping the
+    /// mirrors: topics that are skipped as already writable, and partitions that start later on the
+    /// target.
     List<String> warnings() {
         return Stream.concat(
                         topics.skipped().stream()
@@ -128,8 +130,8 @@ final class FinalCopy {
     }
 
     /// Fails if a topic that is skipped because it is already writable on the target is shorter
-    /// there than on the source. An earlier stop may have made it writable, and then failed or
-    /// missed its last check.
+    /// there than on the source. An earlier `stop` command may have made it writable, and then
+    /// failed or missed [#requireUnchanged].
     private CompletableFuture<?> requireSkippedNotShorter() {
         return ahead(LogOffset.END, topics.skipped(), source, target)
                 .thenAccept(longer -> {
@@ -153,7 +155,8 @@ final class FinalCopy {
                                         .toList());
     }
 
-    /// Returns the partitions whose offset is higher in `first`, which is also read first.
+    /// Returns the partitions whose `offset` is higher in cluster `first` than in `second`, which
+    /// is queried afterward.
     private static CompletableFuture<List<TopicPartition>> ahead(
             LogOffset offset, Collection<String> names, RemoteCluster first, RemoteCluster second) {
         return read(offset, names, first)
@@ -250,8 +253,8 @@ final class FinalCopy {
     }
 
     /// Fails unless every partition is copied up to the source's end offset. A mirror that an
-    /// interrupted stop has already closed is no longer copied, so its final end offsets are
-    /// compared instead.
+    /// interrupted `stop` command left in [Stage#CLOSING] is no longer copied, so its final end
+    /// offsets are compared instead.
     private CompletableFuture<?> requireCopied() {
         var closed = new TreeMap<>(mirrors);
         closed.values().removeIf(mirror -> mirror.stage() != Stage.CLOSING);

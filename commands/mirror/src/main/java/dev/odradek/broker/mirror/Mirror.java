@@ -27,14 +27,14 @@ import org.slf4j.LoggerFactory;
 public final class Mirror implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
 
-    /// The pause between two rounds of topic updates grows by one interval for this many mirrors,
-    /// because each round reads the configs of all topics.
+    /// The pause between two calls of [TopicFollower#follow] grows by [Options#intervalMs] for this
+    /// many mirrors, because each call reads the configs of all topics.
     private static final int TOPICS_PER_INTERVAL = 500;
 
     private static final long AFTER_CREATION_MS = 200;
 
-    /// The number of consecutive rounds in which a problem must prevent copying before it is
-    /// logged. Most problems last for only a round or two.
+    /// The number of consecutive attempts to copy topics or group offsets that a problem must
+    /// hinder before it is logged. Most problems last for only one or two.
     private static final int ROUNDS_UNTIL_WARNING = 3;
 
     /// @param groups null to copy no offsets
@@ -50,7 +50,7 @@ public final class Mirror implements AutoCloseable {
     private final @Nullable GroupFollower groups;
 
     /// For topics and for group offsets: each problem that prevents copying, and the number of
-    /// consecutive rounds in which it has occurred.
+    /// consecutive attempts in which it has occurred.
     private final Map<String, Map<String, Integer>> obstacles = new TreeMap<>();
 
     private boolean closed;
@@ -90,7 +90,7 @@ public final class Mirror implements AutoCloseable {
         return topics.mirrors();
     }
 
-    /// Returns what the latest rounds could not copy, and why.
+    /// Returns the problems of the latest attempts to copy topics and group offsets.
     public List<String> obstacles() {
         return obstacles.values().stream().flatMap(each -> each.keySet().stream()).toList();
     }

@@ -49,7 +49,8 @@ public final class MirrorStop {
     /// @param timeoutMs how long each step is retried
     /// @param onWaiting receives the reasons for waiting
     /// @param onAbort called once for each open transaction, before it is aborted. Reporting it
-    ///   later could lose it, because the next stop cannot list what an interrupted one has aborted
+    ///   later could lose it, because the next `stop` command cannot list what an interrupted one
+    ///   has aborted
     public MirrorStop(
             RemoteCluster target,
             Clock clock,
@@ -69,8 +70,8 @@ public final class MirrorStop {
         return step(
                         "No mirror was stopped",
                         () -> MirroredTopics.read(target, pattern).thenAccept(this::choose))
-                // The first attempt uses the mirror states that were just read. Only retries read
-                // them again.
+                // The first attempt to make the mirrors writable uses the mirror states that were
+                // just read. Only retries read them again.
                 .thenCompose(_ -> attempt(chosen).exceptionallyCompose(_ -> makeWritable()))
                 .thenCompose(_ -> awaitWritable())
                 .thenApply(_ -> result());
@@ -107,7 +108,7 @@ public final class MirrorStop {
 
     /// Returns the latest states of the mirrors to stop that are not stopped yet. For a mirror that
     /// was deleted and created again meanwhile, returns the old state, so that the controller
-    /// rejects the stop.
+    /// rejects the attempt to stop the new mirror.
     private CompletableFuture<Map<String, TopicMirror>> remaining() {
         return target.refresh()
                 .thenCompose(_ -> TopicConfigs.read(target, chosen.keySet()))
@@ -138,8 +139,8 @@ public final class MirrorStop {
         }
     }
 
-    /// Waits until every partition leader has seen the stop, because producers do not retry a write
-    /// that a leader rejects as read-only.
+    /// Waits until every partition leader knows that the topics are writable, because producers do
+    /// not retry a write that a leader rejects as read-only.
     private CompletableFuture<Boolean> awaitWritable() {
         return step(STILL_READ_ONLY, () -> target.refresh().thenCompose(this::requireWritable));
     }

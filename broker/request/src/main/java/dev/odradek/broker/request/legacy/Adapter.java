@@ -11,8 +11,8 @@ import dev.odradek.wire.codec.Message;
 /// @param <Q> the request
 /// @param <R> the response
 interface Adapter<Q extends Message, R extends Message> extends DelegatingHandler<Q, R> {
-    /// Handles the request in the lowest current version, in which it may also be forwarded to a
-    /// controller of Kafka 4.
+    /// Handles the request in the lowest version that Kafka 4 supports, so that it may also be
+    /// forwarded to a Kafka 4 controller.
     default void handleAsCurrent(RequestContext context, Q request, Responder<R> responder) {
         delegate().handle(context.inVersion(api().lowestVersion()), request, responder);
     }

@@ -124,7 +124,7 @@ final class ConvertedProduce implements Responder<ProduceResponse>, FrameProgres
             boolean fits = heldBytes < adapter.conversions().resultBytesMax();
             return fits ? convert(partition, set) : skip(partition, ErrorCode.REQUEST_TIMED_OUT, 0);
         } catch (RejectedMessagesException e) {
-            // Log the reason, because the old versions of the response have no field for it.
+            // Log the reason for the rejection, because old Produce responses have no field for it.
             log.debug(
                     "Rejected the messages from {} for {}: {}",
                     context.connection(),

@@ -113,7 +113,8 @@ final class FetchedPartition {
         return hasSkipped;
     }
 
-    /// Whether the response has neither messages nor an error, although the log has more.
+    /// Whether this partition's response has neither messages nor an error, although its fetch
+    /// offset is below the high watermark.
     boolean isUnserved() {
         return sizeBytes() == 0
                 && response.errorCode() == 0

@@ -143,7 +143,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
         return (int) Math.max(0, deadlineMs - adapter.clock().monotonicMs());
     }
 
-    /// Receives the result of a read from the handler of the current versions, on any thread.
+    /// Receives the result of a read from the handler of the current Fetch versions, on any thread.
     @Override
     public void send(FetchResponse read) {
         int readBytes = takeBatches(read);
@@ -230,7 +230,8 @@ final class LegacyFetch implements Responder<FetchResponse> {
 
     /// Queues the fetch for a worker. Only one queued fetch may keep tiered batches whose memory
     /// other readers need, so that both old and current consumers of tiered records make progress.
-    /// Other fetches release such batches, and read them again after their turn on a worker.
+    /// Other fetches release such batches, and read them again after a worker has run their
+    /// conversion.
     private void submit(Loading loading) {
         List<FetchedPartition> borrowers =
                 order.stream().filter(FetchedPartition::hasScarceLoan).toList();
@@ -283,8 +284,9 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 partition.convert(converter, Math.max(0, request.maxBytes()) - sizeBytes);
                 sizeBytes += partition.sizeBytes();
                 if (partition.isSkipping() && sizeBytes == 0) {
-                    // Keep the response empty, so that this partition can read on. If a later one
-                    // added messages, the next fetch might skip the same batches again.
+                    // Keep the response empty, so that this partition can be read again after its
+                    // batches without messages. If a later partition added messages, the next fetch
+                    // might have to skip the same batches again.
                     break;
                 }
             }
@@ -308,8 +310,8 @@ final class LegacyFetch implements Responder<FetchResponse> {
                         || (!latest.isLast()
                                 && (converting.hasReturnedLoans()
                                         || order.stream().anyMatch(FetchedPartition::hasSkipped)));
-        // Never read on for a follower: its fetch offset acknowledges records, so only the follower
-        // may advance it.
+        // Never read past skipped batches for a follower: its fetch offset acknowledges records, so
+        // only the follower may advance it.
         if (readsOn && !hasMessages && !isFollower()) {
             var next = new Reading(remainingMs() == 0, latest.hasHadBatches());
             context.fetchAdmission().refund(latest.sizeBytes());
@@ -408,8 +410,8 @@ final class LegacyFetch implements Responder<FetchResponse> {
         }
     }
 
-    /// Releases the permit to keep scarce tiered batches, if this fetch holds it. The caller must
-    /// then leave the state [Queued].
+    /// Releases the permit to keep tiered batches whose memory other readers need, if this fetch
+    /// holds it. The caller must then leave the state [Queued].
     private void releaseLoanPermit() {
         if (state instanceof Queued queued && queued.loans() == ScarceLoans.KEPT) {
             adapter.scarceLoans().release();

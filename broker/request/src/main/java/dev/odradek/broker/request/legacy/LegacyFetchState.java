@@ -57,14 +57,15 @@ sealed interface LegacyFetchState {
     ///   example, a quota denies the fetch
     record CompletedRead(int sizeBytes, boolean isLast, boolean hasHadBatches) {}
 
-    /// The handling of a queued fetch's scarce loans: batches from tiered storage whose memory
-    /// other readers need.
+    /// Whether a queued fetch keeps its batches from tiered storage, if other readers need their
+    /// memory.
     enum ScarceLoans {
-        /// The fetch has no such batches.
+        /// The fetch has no tiered batches whose memory other readers need.
         NONE,
-        /// The fetch keeps the batches, and holds the permit of [FetchAdapter#scarceLoans].
+        /// The fetch keeps its tiered batches, and holds the permit of [FetchAdapter#scarceLoans].
         KEPT,
-        /// The fetch has released the batches, because another fetch holds the permit.
+        /// The fetch has released its tiered batches, because another fetch holds the permit to
+        /// keep such batches.
         RETURNED
     }
 }

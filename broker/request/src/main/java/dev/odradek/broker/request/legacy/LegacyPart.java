@@ -64,7 +64,7 @@ public final class LegacyPart implements NodePart, LegacyAdapters {
                 new RequestVersion(api.id(), context.apiVersion()));
     }
 
-    /// Records as old a client that has authenticated with the nonstandard SCRAM message of
+    /// Adds to [OldClients] a client that has authenticated with the nonstandard SCRAM message of
     /// librdkafka before 2.6.1 ([RepeatedNonce]). Called on an event loop.
     public void recordRepeatedNonce(OldClient client) {
         record(client, RepeatedNonce.REQUEST);

@@ -31,7 +31,8 @@ import java.util.Set;
 /// Serves ListOffsets 0, which predates record timestamps. It returns the boundaries of the
 /// segments that were last modified before a time, newest first.
 ///
-/// The current handler only decides whether the client may query each partition on this broker.
+/// The handler of current ListOffsets versions only decides whether the client may query each
+/// partition on this broker.
 record ListOffsetsAdapter(
         RequestHandler<ListOffsetsRequest, ListOffsetsResponse> delegate,
         PartitionLookup lookup,
@@ -157,7 +158,7 @@ record ListOffsetsAdapter(
                             .limit(query.maxNumOffsets())
                             .toList());
         } catch (LogFailureException _) {
-            // The log has reported its failure.
+            // The partition's log has already reported this storage failure.
             result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
         }
     }

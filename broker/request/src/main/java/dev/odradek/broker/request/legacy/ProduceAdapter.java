@@ -26,7 +26,7 @@ record ProduceAdapter(
     /// because a converted batch may be compressed with its topic's codec.
     private static final short VERSION_WITH_ZSTD = 7;
 
-    /// @param current the handler of the current versions, including their authorization
+    /// @param current the handler of the current Produce versions, including their authorization
     static RequestHandler<ProduceRequest, ProduceResponse> around(
             RequestHandler<ProduceRequest, ProduceResponse> current,
             PartitionLookup lookup,

@@ -48,8 +48,8 @@ final class ClusterPermission {
             if (!MirrorException.isRetriable(e)) {
                 throw e;
             }
-            // Treat the permission as granted. The command that follows waits for an unavailable
-            // controller, and reports a denial itself.
+            // After a retriable error, treat the permission as granted. The calling command waits
+            // for an unavailable controller, and reports a denial itself.
             return false;
         }
     }

@@ -46,7 +46,8 @@ final class DescribeCommand {
         this.output = output;
     }
 
-    /// Prints the mirrors. Returns false if a topic is halted or its lag is unknown.
+    /// Prints the mirrors. Returns false if a mirror's copying has failed permanently or its lag is
+    /// unknown.
     boolean run(Pattern topics, Pattern groups) {
         ClusterView to = target.connect();
         var mirrors = target.call(remote -> MirroredTopics.read(remote, topics));

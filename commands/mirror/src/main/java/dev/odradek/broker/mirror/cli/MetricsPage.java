@@ -24,7 +24,7 @@ final class MetricsPage implements HttpPages {
     private final Supplier<Progress> progress;
     private final WorkerPool workers;
 
-    /// @param progress called by the workers
+    /// @param progress returns the copier's progress; called on the threads of `workers`
     MetricsPage(Supplier<Progress> progress, WorkerPool workers) {
         this.progress = progress;
         this.workers = workers;

@@ -60,9 +60,9 @@ final class MirrorCheck {
     private final Problems errors = new Problems();
     private final Problems warnings = new Problems();
 
-    /// Whether `run` is continuing existing mirrors of this source. Errors are then only warnings,
-    /// because one bad topic or broker must not keep the copier from restarting while the records
-    /// of all other topics expire.
+    /// Whether the `run` command is continuing existing mirrors of this source. Errors are then
+    /// only warnings, because one bad topic or broker must not keep the copier from restarting
+    /// while the records of all other topics expire.
     private boolean isResuming;
 
     /// The target's default replication factor, once a validation of topic creation has returned
@@ -152,7 +152,8 @@ final class MirrorCheck {
                                 .formatted(mirror.sourceClusterId()));
             } else if (to.leader(new TopicPartition(topic, 0)).epoch()
                     >= TopicMirror.EPOCH_DISTANCE) {
-                // The topic is a stopped mirror. Only its very high leader epochs still show that.
+                // The topic was a mirror until a `stop` command. Only its very high leader epochs
+                // still show that.
                 warnings.add("Skipping topic ", topic, ", whose mirror was stopped");
             } else {
                 errors.add(
@@ -261,7 +262,7 @@ final class MirrorCheck {
     private void checkClusterPermission(List<String> topics) {
         if (ClusterPermission.isMissing(target, topics)) {
             errors.add(ClusterPermission.MISSING);
-            // Without this permission no topic can be copied, so fail even if the copier is
+            // Without ALTER on the cluster no topic can be copied, so fail even if the copier is
             // resuming.
             isResuming = false;
         }

@@ -144,7 +144,7 @@ final class MirrorOptions {
         return values.get("groups");
     }
 
-    /// Returns 0 for no limit.
+    /// Returns the limit of the copy rate, or 0 for no limit.
     long bytesPerSecond() {
         return values.getLong("rate");
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a [MirrorStop], and prints its result.
 ///
-/// @param source null for `--now`
+/// @param source null for `stop --now`, which does not contact the source
 record StopCommand(@Nullable BlockingCluster source, BlockingCluster target, Output output) {
     boolean run(MirrorOptions options, Clock clock) {
         var topics = MirroredTopics.select(target.connect(), options.topics());

@@ -71,8 +71,8 @@ record BatchFingerprint(long baseOffset, long producerId, Map<Long, Integer> che
         }
         if (checksums.isEmpty() && producerId == BatchLayout.NO_PRODUCER_ID) {
             // The copy's last batch has no records and no producer. Without compaction, it can only
-            // stand for a gap or for a control batch that is not a transaction marker, so the
-            // source must have no records there either.
+            // stand for offsets without records or for a control batch that is not a transaction
+            // marker, so the source must have no records there either.
             return baseOffset >= 0 && !isCompacted && !other.checksums.isEmpty();
         }
         boolean isForeignControl = original.isControl() && !batch.isControl();

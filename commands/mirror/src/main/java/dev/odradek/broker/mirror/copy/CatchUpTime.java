@@ -10,9 +10,9 @@ final class CatchUpTime {
     private long goalMs;
     private long beganMs;
 
-    /// The time of the latest fetch for a copy without records, or -1. It becomes [#beganMs] for
-    /// good only once the fetched records are written, because another copier may begin the copy
-    /// with records that it fetched earlier.
+    /// The time of the latest fetch while the copy had no records, or -1. It is stored in
+    /// [#beganMs] only once the fetched records are written, because another copier may begin the
+    /// copy with records that it fetched earlier.
     private long beginningMs = -1;
 
     CatchUpTime(long createdMs) {

@@ -367,8 +367,9 @@ final class Exchange {
         return name.isEmpty() ? names.getOrDefault(topicId, name) : name;
     }
 
-    /// Marks a partition's call as complete, and returns its entry. Returns null if the result must
-    /// be ignored, because the partition was not requested or its copy has restarted since.
+    /// Marks the request as complete for one partition, and returns its entry of [#pending].
+    /// Returns null if the result must be ignored, because the partition was not requested or its
+    /// copy has restarted since.
     private @Nullable Pending take(String topic, int index) {
         Pending asked = pending.remove(new TopicPartition(topic, index));
         return asked != null && asked.copy.complete(call, asked.token) ? asked : null;

@@ -8,14 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BinaryOperator;
 
-/// Decides when the initial copy of a long partition may begin.
+/// Decides when the initial copy of a partition with many offsets may begin.
 ///
-/// If the source's retention deletes records that a begun copy has not reached, the topic halts.
-/// That risk is highest while the copy is in the source's oldest segment, and an empty copy is not
-/// at risk. So only a few initial copies run at a time, one for each source broker, and they leave
-/// that segment quickly.
+/// If the source's retention deletes records that a begun copy has not reached, copying of the
+/// topic ends permanently. That risk is highest while the copy is in the source's oldest segment,
+/// and an empty copy is not at risk. So only a few initial copies run at a time, one for each
+/// source broker, and they leave that segment quickly.
 final class FirstCopies {
-    /// A partition is long, and its initial copy must wait for its turn, if more than this many
+    /// The initial copy of a partition must wait for other initial copies if more than this many
     /// offsets remain to be copied.
     static final long LONG_OFFSETS = 1_000;
 

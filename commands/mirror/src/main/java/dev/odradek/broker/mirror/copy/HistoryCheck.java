@@ -5,16 +5,16 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.base.time.Clock;
 import dev.odradek.wire.record.RecordBatchView;
 
-/// Verifies that the source continues the history of one partition's copy, and halts the copy if it
-/// does not. Its steps are the calls before [Call#FETCH].
+/// Verifies that a source partition has not diverged from its copy, and ends the copying
+/// permanently if it has. Its steps are the requests before [Call#FETCH].
 final class HistoryCheck {
-    /// How long the source may look shorter than the copy before the copy halts. A deposed leader
-    /// also looks too short, until the metadata names its successor.
+    /// How long the source may look shorter than the copy before copying ends permanently. A
+    /// deposed leader also looks too short, until the metadata names its successor.
     static final long SHORT_SOURCE_GRACE_MS = 30_000;
 
     /// The longest time between two fetch responses in which the source topic is assumed not to
-    /// have been recreated. It is longer than a poll, and too short to delete a topic, create it
-    /// and fill it again.
+    /// have been recreated. It is longer than the wait of a [Call#POLL] fetch, and too short to
+    /// delete a topic, create it and fill it again.
     private static final long UNOBSERVED_MS_MAX = 1_000;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -27,7 +27,8 @@ final class HistoryCheck {
     private long observedMs;
     private boolean mayBeRecreated;
 
-    // The source's last leader epoch that is known to be in the copy, and how far it is copied.
+    // The source's last leader epoch that is known to be in the copy, and the offset up to which
+    // that epoch is copied.
     private int copiedEpoch = -1;
     private long copiedEpochEnd;
 
@@ -87,9 +88,9 @@ final class HistoryCheck {
         }
     }
 
-    /// Returns the offset at which to fetch the source's batch for the comparison. It is normally
-    /// the first offset of the copy's last batch: if the source has another history, the last
-    /// offset may lie in a gap, and the fetch would return a later batch.
+    /// Returns the offset at which to fetch the source's batch to compare with the copy's last
+    /// batch. It is normally that batch's first offset: if the source has diverged, it may have no
+    /// record at the last offset, and the fetch would return a later batch.
     long comparedOffset() {
         return tail.baseOffset() < 0
                 ? copy.end() - 1
@@ -129,9 +130,9 @@ final class HistoryCheck {
             onTail(copy.end(), BatchFingerprint.NONE);
             return;
         }
-        // The source lacks the offset, so halt if that lasts for the grace period. If retention has
-        // deleted the offset instead, the retry finds a new log start offset, which resets that
-        // period.
+        // The source lacks the fetch offset, so end copying permanently if that lasts for the grace
+        // period. If retention has deleted the offset instead, the retry finds a new log start
+        // offset, which resets that period.
         shortSinceMs = Math.min(shortSinceMs, clock.monotonicMs());
         if (clock.monotonicMs() - shortSinceMs >= SHORT_SOURCE_GRACE_MS) {
             copy.halt("the source is shorter than the copy, which ends at offset " + copy.end());

@@ -45,7 +45,7 @@ final class PartitionCopy {
     private @Nullable String obstacle;
     private @Nullable String haltReason;
 
-    // The source.
+    // The state of the source partition.
     private @Nullable Route source;
     private long sourceStart;
     private long sourceEnd = -1;
@@ -65,7 +65,7 @@ final class PartitionCopy {
     private boolean isAdmitted;
     private int turns;
 
-    // The target.
+    // The state of the target partition.
     private @Nullable Route target;
     private Uuid targetId = Uuid.ZERO;
     private CopyWrite position = new CopyWrite(-1, -1);
@@ -87,7 +87,7 @@ final class PartitionCopy {
         this.history = new HistoryCheck(this, clock);
     }
 
-    /// Returns false if `next` is another mirror with the same name.
+    /// Updates the topic's state. Returns false instead if `next` is another mirror of that name.
     boolean update(CopiedTopic next) {
         if (next.mirror().producerShift() != topic.mirror().producerShift()) {
             return false;
@@ -141,14 +141,14 @@ final class PartitionCopy {
         };
     }
 
-    /// Whether the copy is still empty, and waits until [FirstCopies] lets its long initial copy
-    /// begin.
+    /// Whether the copy is still empty, and waits until [FirstCopies] lets it begin, because it has
+    /// many offsets to copy.
     boolean awaitsTurn() {
         return isVerified && !isAdmitted && isUntouched() && isFarBehind();
     }
 
-    /// Whether this partition is running a long initial copy, which makes other long partitions
-    /// wait ([FirstCopies]). False while an error blocks it, so that they can begin.
+    /// Whether this partition is running an initial copy of many offsets, which makes other such
+    /// copies wait ([FirstCopies]). False while an error blocks it, so that they can begin.
     boolean hasTurn() {
         return isFarBehind()
                 && (isAdmitted || !isUntouched())
@@ -169,14 +169,14 @@ final class PartitionCopy {
         return firstEnd - fetchOffset > FirstCopies.LONG_OFFSETS;
     }
 
-    /// Marks a call as in flight, and returns the token to pass to [#complete].
+    /// Marks a request of this kind as in flight, and returns the token to pass to [#complete].
     int begin(Call call) {
         inFlight.add(call);
         return attempt;
     }
 
-    /// Marks a call as no longer in flight. Returns false if its result must be ignored, because
-    /// the copy has restarted since the call began.
+    /// Marks a request of this kind as no longer in flight. Returns false if its result must be
+    /// ignored, because the copy has restarted since the request was sent.
     boolean complete(Call call, int token) {
         return token == attempt && inFlight.remove(call);
     }
@@ -184,7 +184,8 @@ final class PartitionCopy {
     void onSourceStart(long offset) {
         if (offset != sourceStart) {
             // The source's log start has moved, so earlier attempts at the initial copy may have
-            // failed only because their offset had expired. They must not lower its priority.
+            // failed only because their offset had expired. They must not lower its priority in
+            // FirstCopies.
             turns = 0;
             history.resetGrace();
         }
@@ -254,8 +255,8 @@ final class PartitionCopy {
     private void accept(Fetched fetched) {
         history.onInRange(fetched);
         if (fetched.highWatermark() < fetchOffset) {
-            // Wait without restarting: a new leader's high watermark can be lower than what was
-            // already fetched, until its followers have fetched from it.
+            // Keep the fetched batches and wait: a new leader's high watermark can be lower than
+            // what was already fetched, until its followers have fetched from it.
             obstacle = notCommitted();
             return;
         }
@@ -303,7 +304,7 @@ final class PartitionCopy {
     }
 
     /// Verifies the copy again before it writes batches that may come from a recreated topic, once
-    /// all earlier batches are written. Unlike a restart, it keeps the fetched batches, so that a
+    /// all earlier batches are written. Unlike [#restart], it keeps the fetched batches, so that a
     /// copier whose fetches are always far apart still advances.
     private void verifyBeforeSuspect() {
         if (isLastSuspect && unwritten.size() == 1) {
@@ -326,8 +327,9 @@ final class PartitionCopy {
                     ? RewrittenBatches.gapUntil(fetchOffset)
                     : null;
         }
-        // Bound the gap by the high watermark of an earlier response. Only that one is certainly
-        // older than this read, so the offsets below it were committed when they were read.
+        // End the range of offsets without records at the high watermark of an earlier response.
+        // Only that one certainly predates this fetch, so the offsets below it were committed when
+        // they were read.
         long committed = Math.min(sourceEnd, fetched.highWatermark());
         if (isVerified && committed > fetchOffset && confirmsGap(fetched)) {
             gapEnd = committed;
@@ -336,8 +338,8 @@ final class PartitionCopy {
     }
 
     /// Counts a fetch response that has no batch although its offset is below the high watermark.
-    /// Returns true if that has happened often enough to prove a gap, and a gap is possible: on the
-    /// source, only in a compacted topic.
+    /// Returns true if that has happened often enough to prove that the offset has no record. On
+    /// the source, the topic must also be compacted.
     boolean confirmsGap(Fetched fetched) {
         if (!fetched.isFirst()
                 || fetched.records().isReadable()
@@ -348,7 +350,7 @@ final class PartitionCopy {
         Call step = history.step();
         if (step == Call.READ_TAIL) {
             // The empty response came from the target. A crash can leave an empty segment there
-            // after a copied gap, whatever the cleanup policy.
+            // after copied offsets that have no records, whatever the cleanup policy.
             return true;
         }
         if (!topic.isCompacted()) {
@@ -409,7 +411,7 @@ final class PartitionCopy {
 
     void onFailure(Call call, String reason) {
         if (call == Call.TRIM) {
-            // Records matter more than the log start, so copying continues.
+            // Keep copying although DeleteRecords failed: records matter more than the log start.
             trimFailure = reason;
             trimAtMs = clock.monotonicMs() + TRIM_INTERVAL_MS;
         } else {
@@ -431,7 +433,7 @@ final class PartitionCopy {
         abandon("Partition %s: %s".formatted(id, reason));
     }
 
-    /// Stops copying for good.
+    /// Ends the copying of this partition permanently.
     void abandon(String reason) {
         haltReason = reason;
         restart();
@@ -529,8 +531,8 @@ final class PartitionCopy {
         return history;
     }
 
-    /// Returns when a fetch last returned batches for this partition, or had it in first place.
-    /// Fetches list the partitions that have waited longest first.
+    /// Returns when a fetch last returned batches for this partition, or listed it first. Fetches
+    /// list the partitions that have waited longest first.
     long servedNanos() {
         return servedNanos;
     }

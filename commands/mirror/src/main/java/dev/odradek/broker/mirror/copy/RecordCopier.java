@@ -78,8 +78,9 @@ public final class RecordCopier implements AutoCloseable {
             return readyAtMs == Long.MAX_VALUE || !queued.isEmpty();
         }
 
-        /// Halves the fetch size if a quota has withheld all records, and otherwise increases it
-        /// slowly. Old Kafka releases never serve a fetch that exceeds the quota of a whole window.
+        /// Halves the fetch size if a quota has caused an empty response, and otherwise increases
+        /// it slowly. Old Kafka releases never serve a fetch that exceeds the quota of a whole
+        /// window.
         void adaptFetchSize(boolean isWithheld) {
             fetchBytesMax =
                     Math.clamp(
@@ -159,7 +160,7 @@ public final class RecordCopier implements AutoCloseable {
                 .orElse(TopicMirror.NEVER);
     }
 
-    /// The size of the batches that this copier has committed.
+    /// The total size of the batches that this copier has committed on the target.
     public long copiedBytes() {
         return copiedBytes;
     }
@@ -179,7 +180,7 @@ public final class RecordCopier implements AutoCloseable {
             }
         }
         bufferBytesPerBroker = BUFFER_BYTES / Math.max(1, targets.size());
-        // The tick queues the partitions again, for their current leaders.
+        // Empty the request queues: tick() queues the partitions again, for their current leaders.
         connections.values().forEach(connection -> connection.queued.clear());
         tickIn(0);
     }
@@ -304,8 +305,8 @@ public final class RecordCopier implements AutoCloseable {
         long roundBytes =
                 bytesPerSecond == 0 ? ROUND_BYTES : Math.min(ROUND_BYTES, bytesPerSecond / 2);
         int bytes = Math.clamp(roundBytes / brokers, 1, FETCH_BYTES_MAX);
-        // Polls and verifications get a quarter of the size. A partition that has more records than
-        // a poll returns continues with FETCH.
+        // POLL and the fetches that verify a copy get a quarter of the fetch size. A partition that
+        // has more records than POLL returns continues with FETCH.
         return call == Call.FETCH ? bytes : Math.ceilDiv(bytes, 4);
     }
 
@@ -342,7 +343,7 @@ public final class RecordCopier implements AutoCloseable {
             return;
         }
         refreshAtMs.put(cluster, Long.MAX_VALUE);
-        // A failed refresh needs no handling: the partitions remain blocked, so a later tick
+        // A failed refresh needs no handling: the partitions remain blocked, so a later tick()
         // refreshes the metadata again.
         var _ =
                 cluster.refresh()

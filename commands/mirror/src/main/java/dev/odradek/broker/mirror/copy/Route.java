@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param epoch -1 if unknown
 /// @param topicId zero if the cluster has no topic IDs
 record Route(PeerAddress broker, int epoch, Uuid topicId) {
-    /// Returns null if the topic has no leader, or if `expectedId` is neither zero nor its ID.
+    /// Returns the partition's leader, or null if it has none or `expectedId` is neither zero nor
+    /// the topic's ID.
     static @Nullable Route find(ClusterView view, TopicPartition partition, Uuid expectedId) {
         ClusterView.Topic topic = view.topics().get(partition.topic());
         PeerAddress broker = view.leaderAddress(partition);

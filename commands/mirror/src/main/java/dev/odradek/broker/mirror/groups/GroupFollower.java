@@ -33,8 +33,9 @@ public final class GroupFollower {
     private final TopicFollower topics;
     private final List<String> unreadable = new ArrayList<>();
 
-    /// The producer ID shift of each mirror for which the pending round was read. It is random for
-    /// each mirror, so it reveals a mirror that was deleted and created again.
+    /// The producer ID shift of each mirror for which the pending snapshot of group offsets was
+    /// read. It is random for each mirror, so it reveals a mirror that was deleted and created
+    /// again.
     private Map<String, Long> shifts = Map.of();
 
     private @Nullable GroupRound pending;
@@ -121,8 +122,8 @@ public final class GroupFollower {
         return shifts.keySet();
     }
 
-    /// Whether the source now ends before an end offset of `round`, so it has lost records and the
-    /// mirrors may never reach that offset.
+    /// Whether the source now ends before an end offset of the snapshot `round`, so it has lost
+    /// records and the mirrors may never reach that offset.
     private boolean isTruncated(GroupRound round) {
         return topics.copier().progress().entrySet().stream()
                 .anyMatch(copy ->
@@ -145,12 +146,12 @@ public final class GroupFollower {
         if (pending == null) {
             pending = round;
             readMs = clock.wallMs();
-            // Do not commit a new round yet: the copier must first catch up with the source as of
-            // this time.
+            // Do not commit the new snapshot of group offsets yet: the copier must first catch up
+            // with the source as of this time.
             return completedFuture(leftOut);
         }
         // Check that the mirrors are still copying after reading their last stable offsets, because
-        // a stop also advances those, by aborting open transactions.
+        // the `stop` command also advances those, by aborting open transactions.
         return round.requireStable(target)
                 .thenCompose(
                         _ -> MirroredTopics.probe(target, round.ends().keySet(), ErrorCode.NONE))
@@ -167,9 +168,9 @@ public final class GroupFollower {
                 });
     }
 
-    /// Fails unless the copier has caught up with every partition since the round was read. Offsets
-    /// alone prove nothing: a mirror can be long enough and yet hold records that the source has
-    /// replaced.
+    /// Fails unless the copier has caught up with every partition since the snapshot `round` was
+    /// read. Offsets alone prove nothing: a mirror can be long enough and yet hold records that the
+    /// source has replaced.
     private void requireVerified(GroupRound round) {
         var progress = topics.copier().progress();
         for (TopicPartition partition : round.ends().keySet()) {

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /// Reads the committed offsets of the groups of one cluster. It caches their coordinators, so use a
-/// new instance for each round of copying.
+/// new instance each time that group offsets are copied.
 public final class GroupOffsets {
     static final int GROUPS_PER_REQUEST = 200;
     private static final int REQUIRE_STABLE_SINCE = 7;
@@ -63,8 +63,9 @@ public final class GroupOffsets {
     }
 
     /// Returns the brokers to list groups from: only the leaders of the offsets topic, so that an
-    /// unreachable broker without groups blocks nothing. With `requireStable`, which a stop uses,
-    /// returns all brokers, because stale metadata must not hide a group from a stop.
+    /// unreachable broker without groups blocks nothing. With `requireStable`, which the `stop`
+    /// command uses, returns all brokers, because stale metadata must not hide a group from that
+    /// command.
     private Collection<PeerAddress> candidates(ClusterView view) {
         var leaders = new LinkedHashSet<PeerAddress>();
         for (var partition : view.partitions(List.of(InternalTopics.GROUP_OFFSETS))) {

@@ -39,14 +39,14 @@ final class CopiedConfigs {
     /// deletes nothing.
     static Map<String, String> of(TopicConfigs source) {
         var values = new TreeMap<>(source.values());
-        // Kafka 3.6 split this config in two (KIP-937).
+        // Kafka 3.6 split message.timestamp.difference.max.ms into two configs (KIP-937).
         String difference = values.get("message.timestamp.difference.max.ms");
         if (difference != null) {
             values.putIfAbsent("message.timestamp.before.max.ms", difference);
             values.putIfAbsent("message.timestamp.after.max.ms", difference);
         }
-        // Redpanda disables these two configs with -1. That is invalid here, and the nearest valid
-        // value would mean "at once", so use "never" instead.
+        // Redpanda disables delete.retention.ms and segment.ms with -1. That is invalid here, and
+        // the nearest valid value would mean "at once", so use "never" instead.
         values.replace("delete.retention.ms", "-1", NEVER_MS);
         values.replace("segment.ms", "-1", NEVER_MS);
         var copied = new TreeMap<String, String>();

@@ -36,7 +36,7 @@ public final class MirroredTopics {
 
     private MirroredTopics() {}
 
-    /// Returns the matching names, without those of internal topics.
+    /// Returns the names of the topics that match `pattern`, except internal topics.
     public static List<String> select(ClusterView view, Pattern pattern) {
         return view.topics().entrySet().stream()
                 .filter(topic -> !topic.getValue().isInternal())
@@ -45,7 +45,7 @@ public final class MirroredTopics {
                 .toList();
     }
 
-    /// Refreshes the target's view, and returns the matching mirrors.
+    /// Refreshes the target's metadata, and returns the mirrors whose names match `pattern`.
     public static CompletableFuture<SortedMap<String, TopicMirror>> read(
             RemoteCluster target, Pattern pattern) {
         return configs(target, pattern)
@@ -66,7 +66,7 @@ public final class MirroredTopics {
     }
 
     /// Stores each mirror's state in its topic config on the target. The controller rejects a state
-    /// if the topic has reached a later stage, or is no longer a mirror.
+    /// if the topic has reached a later [TopicMirror.Stage], or is no longer a mirror.
     static CompletableFuture<Results<String, Boolean>> store(
             RemoteCluster target, Map<String, TopicMirror> states) {
         var changes = new TreeMap<String, Map<String, Optional<String>>>();
@@ -75,8 +75,8 @@ public final class MirroredTopics {
         return TopicConfigs.alter(target, changes);
     }
 
-    /// Queries the stage that each partition leader of the target has reached. It sends a
-    /// [CopyWrite] without records, whose error code shows the stage.
+    /// Queries the [TopicMirror.Stage] that each partition leader of the target has reached. It
+    /// sends a [CopyWrite] without records, whose error code shows the stage.
     ///
     /// @return the log ends of the partitions that responded with `expected`
     public static CompletableFuture<Results<TopicPartition, Long>> probe(

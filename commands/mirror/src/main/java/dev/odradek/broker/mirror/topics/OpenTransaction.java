@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// A transaction that is open in a mirror: its records were copied, but its commit or abort marker
-/// was not. A stop aborts it.
+/// was not. The `stop` command aborts it.
 ///
-/// @param producerId the ID in the mirror
+/// @param producerId the producer ID in the mirror, not in the source
 public record OpenTransaction(
         TopicPartition partition,
         long producerId,
@@ -52,7 +52,8 @@ public record OpenTransaction(
                 var open = new ArrayList<OpenTransaction>();
                 for (var producer : each.activeProducers()) {
                     // List only the transactions of copied producer IDs. Clients may already be
-                    // writing their own, if another stop has finished first.
+                    // writing their own transactions, if another `stop` command has already made
+                    // the topic writable.
                     if (producer.currentTxnStartOffset() >= 0
                             && producer.producerId() >= TopicMirror.PRODUCER_ID_MIN) {
                         open.add(

@@ -39,8 +39,9 @@ final class SourceIdentity {
     }
 
     /// Checks with every source broker whether the source topics of `suspects` were deleted or
-    /// replaced. Returns the halted state for each mirror on which all brokers agree. A halt is
-    /// final, so neither stale metadata nor a missing permission may cause one.
+    /// replaced. Returns a state in [TopicMirror.Stage#HALTED] for each mirror on which all brokers
+    /// agree. Copying never resumes from that stage, so neither stale metadata nor a missing
+    /// permission may cause it.
     static CompletableFuture<Map<String, TopicMirror>> confirm(
             RemoteCluster source, Map<String, TopicMirror> suspects, ClusterView target) {
         var halted = new TreeMap<>(suspects);

@@ -32,7 +32,8 @@ public final class StopAttempt {
         mirrors.forEach((name, mirror) -> topics.values().put(name, mirror.closing()));
     }
 
-    /// Ends copying for good, and returns the final log ends. The topics stay read-only.
+    /// Ends copying to the mirrors permanently, and returns their final log end offsets. The topics
+    /// stay read-only.
     public CompletableFuture<Map<TopicPartition, Long>> close() {
         return fence().thenApply(_ -> {
             topics.orThrow("close mirror");
@@ -80,8 +81,8 @@ public final class StopAttempt {
     }
 
     /// Drops from this attempt each topic for which a leader's metadata lists a partition that was
-    /// not closed. A leader that has closed a topic knows every partition that a copier can have
-    /// written to, whereas the cached metadata may be stale.
+    /// not confirmed as closed to copiers. A leader that has closed a topic to copiers knows every
+    /// partition that a copier can have written to, whereas the cached metadata may be stale.
     private void keepComplete(MetadataResponse response) {
         for (TopicPartition partition :
                 ClusterView.of(response).partitions(topics.values().keySet())) {

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The changes of the target that one round of [TopicFollower] has decided on.
+/// The changes to the target's topics that one call of [TopicFollower#follow] has decided on.
 final class TopicChanges {
     private static final Logger LOG = LoggerFactory.getLogger(TopicChanges.class);
 
@@ -41,8 +41,8 @@ final class TopicChanges {
     /// The reasons why topics do not match their sources yet.
     final SortedMap<String, String> obstacles = new TreeMap<>();
 
-    /// The topics that this round or an earlier one has created on the target, but that its
-    /// metadata did not list yet.
+    /// The topics that were created on the target, now or earlier, but that its metadata did not
+    /// list yet.
     final Set<String> unseen = new TreeSet<>();
 
     private final List<CreatableTopic> created = new ArrayList<>();

@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the matching mirrors in step with the source's topics, and feeds them to a [RecordCopier].
-/// Each round starts from what both clusters report, so any number of followers can run at once.
+/// Each call of [#follow] starts from what both clusters report, so any number of instances can run
+/// at once.
 public final class TopicFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
 
@@ -47,11 +48,12 @@ public final class TopicFollower implements AutoCloseable {
     private final RecordCopier copier;
     private final Map<String, CopiedTopic> copied = new TreeMap<>();
 
-    /// The states of the mirrors that this process has halted, until the target's configs show the
-    /// halt.
+    /// The states of the mirrors that this process has moved to [Stage#HALTED], until the target's
+    /// configs show that stage.
     private final Map<String, TopicMirror> halts = new TreeMap<>();
 
-    /// For each source topic that is missing, the time since which every round has confirmed that.
+    /// For each source topic that is missing, the time since which every [#follow] has confirmed
+    /// that.
     private final Map<String, Long> missingSinceMs = new TreeMap<>();
 
     /// For each topic that was created on the target but is missing from its brokers' metadata, the
@@ -89,12 +91,13 @@ public final class TopicFollower implements AutoCloseable {
         return copier;
     }
 
-    /// The matching mirrors, as of the latest round.
+    /// The mirrors that match the topic pattern, as of the latest [#follow].
     public SortedMap<String, TopicMirror> mirrors() {
         return Collections.unmodifiableSortedMap(mirrors);
     }
 
-    /// Returns why topics differed from their sources in the latest round, apart from records.
+    /// Returns why mirrors differed from their source topics in the latest [#follow], apart from
+    /// records.
     public List<String> obstacles() {
         return lastRound.obstacles.entrySet().stream()
                 .map(each -> "Topic " + each.getKey() + ": " + each.getValue())
@@ -102,12 +105,12 @@ public final class TopicFollower implements AutoCloseable {
     }
 
     /// Whether mirrors were created recently that the target's metadata does not list yet. The
-    /// first round that finds them there starts to copy them.
+    /// first [#follow] that finds them there starts to copy them.
     public boolean hasCreated() {
         return unseenSinceMs.values().stream().anyMatch(this::isRecent);
     }
 
-    /// Returns the matching source topics that are mirrored, or have yet to be.
+    /// Returns the source topics that match the pattern and are mirrored, or have yet to be.
     public List<String> expected() {
         return MirroredTopics.select(source.view(), pattern).stream()
                 .filter(name -> !isOrdinary(name))
@@ -126,8 +129,9 @@ public final class TopicFollower implements AutoCloseable {
                 && (stopped.contains(name) || targetConfigs.values().containsKey(name));
     }
 
-    /// Runs one round: compares the topics of both clusters, and updates the mirrors. Pending halts
-    /// are stored on the target before the source is read, because the source may be unreachable.
+    /// Compares the topics of both clusters once, and updates the mirrors. Pending changes to
+    /// [Stage#HALTED] are stored on the target before the source is read, because the source may be
+    /// unreachable.
     public CompletableFuture<?> follow() {
 
         return MirroredTopics.configs(target, pattern)
@@ -168,8 +172,8 @@ public final class TopicFollower implements AutoCloseable {
         LOG.error("Mirror {} has halted: {}", name, halted.haltReason());
         halts.put(name, halted);
         mirrors.computeIfPresent(name, (_, known) -> known.mayBecome(halted) ? halted : known);
-        // Store the halt at once, because a restarted copier may not detect its cause again. If
-        // this request fails, the following rounds repeat it.
+        // Store the HALTED stage at once, because a restarted copier may not detect its cause
+        // again. If this request fails, follow() repeats it.
         var _ = MirroredTopics.store(target, Map.of(name, halted));
     }
 
@@ -203,7 +207,8 @@ public final class TopicFollower implements AutoCloseable {
         for (var entry : mirrors.entrySet()) {
             String name = entry.getKey();
             TopicMirror mirror = entry.getValue();
-            // The pattern may also match mirrors of other clusters, which have their own copiers.
+            // The topic pattern may also match mirrors of other clusters, which have their own
+            // copiers.
             boolean isOurs = mirror.sourceClusterId().equals(view.clusterId());
             if (!isOurs && view.topics().containsKey(name)) {
                 changes.obstacles.put(
@@ -271,7 +276,7 @@ public final class TopicFollower implements AutoCloseable {
         if (!next.equals(mirror)) {
             changes.obstacles.put(name, "Its new size limit is being copied");
         }
-        // Use the copier's catch-up time only if the previous round also copied this topic.
+        // Use the copier's catch-up time only if the previous follow() also copied this topic.
         // Otherwise it may still belong to a deleted mirror with the same name.
         long caughtUpMs =
                 proposedConfigs.containsKey(name) ? copier.caughtUpMs(name) : TopicMirror.NEVER;
@@ -288,9 +293,9 @@ public final class TopicFollower implements AutoCloseable {
     }
 
     /// Returns how often a mirror's catch-up time is stored in its state. The period aims at one
-    /// metadata record per second for all topics together, but stays below the five minutes that
-    /// alerts allow. It can be shorter for a compacted topic, which a restarted copier may halt if
-    /// the stored time is too old.
+    /// metadata record per second for all topics together, but is at most four minutes, so that the
+    /// alert OdradekMirrorCopierMissing does not fire. It can be shorter for a compacted topic,
+    /// which a restarted copier may move to [Stage#HALTED] if the stored time is too old.
     private long caughtUpPeriodMs(long tombstoneRetentionMs) {
         long periodMs =
                 Math.clamp(mirrors.size() * 1_000L, CAUGHT_UP_PERIOD_MS, 4 * CAUGHT_UP_PERIOD_MS);
@@ -299,9 +304,10 @@ public final class TopicFollower implements AutoCloseable {
                 : Math.clamp(tombstoneRetentionMs / 10, CAUGHT_UP_PERIOD_MIN_MS, periodMs);
     }
 
-    /// Returns the config changes that a mirror needs, and applies them only if the previous round
-    /// found the same ones. If the source topic was recreated, the mirror then halts before the new
-    /// topic's shorter retention can delete the only copy of the old records.
+    /// Returns the config changes that a mirror needs, and applies them only if the previous
+    /// [#follow] found the same ones. If the source topic was recreated, the mirror then reaches
+    /// [Stage#HALTED] before the new topic's shorter retention can delete the only copy of the old
+    /// records.
     private Map<String, Optional<String>> followConfigs(
             String name, TopicMirror mirror, TopicConfigs original, TopicChanges changes) {
         var proposed =
