@@ -26,7 +26,8 @@ public record CrashWindow(
         long sparseUpTo,
         long startOffset,
         SegmentInventory inventory) {
-    /// Creates the window of a log, taking the offsets of its marker files from their names.
+    /// Determines the segments in which a crash may have left incomplete writes. Reads the offsets
+    /// of [Mark#ROLLED] and [Mark#SPARSE] from the file names.
     ///
     /// @param fileNames the names of the files in the partition directory
     public static CrashWindow of(
@@ -82,7 +83,8 @@ public record CrashWindow(
             boolean isOldest,
             boolean hasIndexes,
             boolean mayBeElsewhere) {
-        // A power failure may keep any part of an unsynced creation or deletion.
+        // A power failure during a segment's creation or deletion can leave any subset of its
+        // files.
         boolean mayBeUnsynced = contains(nextBaseOffset) || (trust == Trust.FLUSHED && isOldest);
         return !isDeleted(nextBaseOffset)
                 && RecoveryRules.decide(

@@ -35,11 +35,11 @@ public final class CutSurvey {
     private final RecoveryCheck check;
     private final ScannedEpochs epochs;
     private boolean mayBeCompacted;
-    // The offset after the latest batch.
+    // The offset after the batch or damaged range that was scanned last.
     private long endOffset;
 
-    /// Creates a survey that compares the batches with the `checkpointed` leader epochs.
-    ///
+    /// @param checkpointed the leader epochs from the checkpoint file, with which the scanned
+    ///   batches are compared
     /// @param isCompacted whether the log is compacted, according to its config or the cleaner's
     ///   checkpoint
     public CutSurvey(
@@ -181,16 +181,17 @@ public final class CutSurvey {
 
         @Override
         public void onBatch(BatchFileScan scan) throws IOException {
-            // After a clean shutdown, the leader epoch checkpoint is more reliable than the epoch
-            // in a batch header, which no CRC covers.
+            // Take leader epochs from the batch headers only after a crash. No CRC covers that
+            // field, so the checkpoint of a clean shutdown is more reliable.
             observe(scan, extent.baseOffset(), window.trust() != Trust.CLEAN_STOP);
             kept.onBatch(scan);
         }
 
         @Override
         public void onDamage(DamagedRange range, @Nullable Header next) throws IOException {
-            // A power failure can leave any bytes. A crash of the process alone leaves at most the
-            // beginning of a batch, or the batch of a failed append.
+            // An interrupted write can explain any invalid bytes after a power failure. A crash of
+            // the process alone leaves at most the beginning of a batch, or the batch of a failed
+            // append.
             boolean mayBeTorn =
                     window.trust() == Trust.FLUSHED
                             || range.problem().equals(DamagedRange.INCOMPLETE_BATCH)

@@ -26,7 +26,7 @@ final class EarlierEpochs implements BatchVisitor {
     private final boolean skipsOldFormats;
     private LeaderEpochs found = LeaderEpochs.EMPTY;
     // A new leader epoch that began with the previous batch. No CRC covers the epoch, so it is
-    // discarded if the next batch shows that it is out of order.
+    // accepted only if the next batch's epoch does not show it to be out of order.
     private @Nullable EpochEntry unconfirmed;
     private boolean isDone;
 

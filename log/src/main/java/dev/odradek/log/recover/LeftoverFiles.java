@@ -54,7 +54,7 @@ public final class LeftoverFiles {
     /// @param segments the base offsets of the segments
     /// @param snapshots the offsets of the producer state snapshots
     /// @param orphans the index files without a `.log` file, for [#deleteOrphans]
-    /// @param fileNames the names of all files, including the empty marker files
+    /// @param fileNames the names of all files, including the empty `.odradek-*` files
     record RemainingFiles(
             TreeSet<Long> segments,
             TreeSet<Long> snapshots,
@@ -145,9 +145,9 @@ public final class LeftoverFiles {
     /// @param names all files of the directory
     public static boolean isBeingDeleted(
             Name index, boolean isOldest, Trust trust, List<Name> names) {
-        // If the index also exists as `.deleted`, the deleted files belong to an older version of
-        // the segment, which a repair or the cleaner has replaced. The oldest segment is an
-        // exception after a crash, because retention may still have been deleting it.
+        // If an index exists both with and without `.deleted`, the `.deleted` files belong to an
+        // older version of the segment, which a repair or the cleaner has replaced. The oldest
+        // segment is an exception after a crash, because retention may still have been deleting it.
         boolean wasReplaced =
                 (!isOldest || trust == Trust.CLEAN_STOP)
                         && names.contains(new Name(index.offset(), index.kind(), Suffix.DELETED));
@@ -157,7 +157,7 @@ public final class LeftoverFiles {
     }
 
     /// Deletes the index files that have no `.log` file. Those of a lost segment stay if recovery
-    /// has meanwhile created a placeholder file for it.
+    /// has meanwhile created a one-byte `.log` file in its place.
     void deleteOrphans(RemainingFiles files) throws IOException {
         for (Name name : files.orphans()) {
             if (!files.segments().contains(name.offset())) {
@@ -197,8 +197,8 @@ public final class LeftoverFiles {
     /// `.log` files are renamed to `.damaged` instead; see [DamagedFiles].
     private void deleteReplaced(Name swap) throws IOException {
         List<String> fileNames = disk.list(directory);
-        // No checksum covers a base offset, so a damaged one could select too many segments. A
-        // valid `.swap` file never reaches into the active segment, which limits its offsets.
+        // Ignore batches of the `.swap` file that reach into the active segment, which is never
+        // cleaned. No CRC covers a base offset, and a damaged one could delete too many segments.
         NavigableSet<Long> later =
                 collectRemaining(fileNames).segments().tailSet(swap.offset(), false);
         long offsetBound = later.isEmpty() ? Long.MAX_VALUE : later.last();

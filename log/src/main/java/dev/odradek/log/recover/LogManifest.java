@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class LogManifest {
     private static final Logger log = LoggerFactory.getLogger(LogManifest.class);
     private static final String FILE_NAME = ".odradek-manifest";
-    // Identifies a manifest file. The last byte is the format version.
+    // The first bytes of `.odradek-manifest`. The last byte is the format version.
     private static final long MAGIC = 0x4f44524d414e4901L;
     private static final int NO_PRODUCERS = -1;
 
@@ -50,8 +50,8 @@ public final class LogManifest {
 
     // --- Writing ---------------------------------------------------------------------------------
 
-    /// Writes the manifest and then the matching clean-shutdown marker. The shutdown is still clean
-    /// if the manifest cannot be written.
+    /// Writes the summaries of `logs` to `.odradek-manifest`, and then the clean-shutdown marker.
+    /// The shutdown is still clean if the summaries cannot be written.
     ///
     /// @param brokerEpoch -1 if the broker never registered
     public static void writeWithMarker(
@@ -159,10 +159,10 @@ public final class LogManifest {
 
     // --- Reading ---------------------------------------------------------------------------------
 
-    /// Reads the manifest of the last clean shutdown. Must be called before the clean-shutdown
-    /// marker is deleted.
+    /// Reads the log summaries that the last clean shutdown wrote to `.odradek-manifest`. Must be
+    /// called before the clean-shutdown marker is deleted.
     ///
-    /// @return an empty map if the manifest is missing, is corrupt or does not match the marker
+    /// @return an empty map if that file is missing, is corrupt or does not match the marker
     public static Map<TopicPartition, LogSummary> read(Disk disk, Path logDirectory)
             throws IOException {
         Path file = logDirectory.resolve(FILE_NAME);
@@ -268,8 +268,8 @@ public final class LogManifest {
         return size == NO_PRODUCERS ? null : in.readNBytes(size);
     }
 
-    /// Deletes the manifest before the directory is modified. The deletion becomes durable with the
-    /// next directory sync.
+    /// Deletes the summary of the last clean shutdown, before a write to the log directory outdates
+    /// it. The deletion becomes durable with the next directory sync.
     public static void delete(Disk disk, Path logDirectory) throws IOException {
         disk.delete(logDirectory.resolve(FILE_NAME));
     }

@@ -25,12 +25,12 @@ import org.slf4j.LoggerFactory;
 
 /// Opens and recovers a partition directory.
 ///
-/// After a clean shutdown all files are trusted, and only missing or invalid indexes are rebuilt.
-/// After an unclean shutdown, the segment that contains the recovery point and all later segments
-/// are scanned from their first byte. Every CRC is verified; the indexes, producer state and leader
-/// epochs are rebuilt; and the log is truncated at the first invalid byte that an interrupted write
-/// may have left; see [RecoveryRules]. Other damage stays in place until it is repaired from
-/// another replica, and reads of it fail; see also [LostRecords].
+/// After a clean shutdown the segments are not scanned, and only missing or invalid indexes are
+/// rebuilt. After an unclean shutdown, the segment that contains the recovery point and all later
+/// segments are scanned from their first byte. Every CRC is verified; the indexes, producer state
+/// and leader epochs are rebuilt; and the log is truncated at the first invalid byte that an
+/// interrupted write may have left; see [RecoveryRules]. Other damage stays in place until it is
+/// repaired from another replica, and reads of it fail; see also [LostRecords].
 ///
 /// If only the process crashed and the kernel kept running, only the last segment is scanned, and
 /// mostly its batch headers, except at the tail; see [Trust#PAGE_CACHE]. The leader epochs are read
@@ -78,7 +78,7 @@ public final class LogRecovery {
         this.producers = new ProducerStates(disk, directory, request.producers());
     }
 
-    /// Recovers the log in the request's directory.
+    /// Opens and recovers the log in the partition directory that `request` names.
     ///
     /// @param summary the state of the log that the last clean shutdown recorded, or null
     public static RecoveredLog open(
@@ -103,7 +103,8 @@ public final class LogRecovery {
 
     private RecoveredLog run() throws IOException {
         if (plan.hasLostEnd()) {
-            // The size of the missing segments is unknown. Any positive count reports the loss.
+            // Count the missing newest segments as one truncated byte. Their size is unknown, and
+            // any count above 0 tells the caller that records were lost.
             truncatedBytes++;
         }
         producers.snapshots().addAll(plan.files().snapshots());
@@ -242,8 +243,9 @@ public final class LogRecovery {
         }
     }
 
-    /// Opens the active segment. It is scanned unless it is trusted and has valid indexes, because
-    /// new batches are appended to it, so no invalid bytes may remain at its end.
+    /// Opens the active segment. It is scanned if `isTrusted` is false, as after a crash, or if its
+    /// indexes are invalid. The scan truncates invalid bytes at its end, where new batches will be
+    /// appended.
     private void openLast(
             SegmentIndexer indexer, CutSurvey survey, Segment segment, boolean isTrusted)
             throws IOException {
@@ -305,11 +307,11 @@ public final class LogRecovery {
             throws IOException {
         lost.markIfShortened(segment, nextBaseOffset, survey.window());
         boolean hasAbortIndex = lost.hasAbortIndex(segment);
-        // Protect the producer snapshots from the end of this segment on, which the scan would
-        // delete. They also reflect the batches that damage has made unreadable.
+        // Keep the scan from deleting the producer snapshots at and after this segment's end
+        // offset. They include the batches that damage has since made unreadable.
         List<Long> laterSnapshots = producers.snapshots().setAsideFrom(nextBaseOffset);
-        // If the following segments were lost together with their producer snapshots, protect the
-        // snapshots after the loss, which the last lost segment needs.
+        // If the following segments were lost together with their producer snapshots, keep the
+        // snapshots from the next existing segment on: only they include the lost batches.
         List<Long> afterLoss = producers.snapshots().setAsideFrom(lost.skipLost(nextBaseOffset));
         startScan(segment);
         producers.snapshots().addAll(afterLoss);
@@ -344,8 +346,8 @@ public final class LogRecovery {
         if (nothingToReplay || upToDate) {
             return;
         }
-        // Ignore snapshots from before the first segment, because the records between such a
-        // snapshot and that segment can no longer be replayed.
+        // Ignore producer snapshots from before the first segment, because the records between such
+        // a snapshot and that segment can no longer be replayed.
         long first = segments.isEmpty() ? offset : segments.getFirst().baseOffset();
         producers.reload(Math.max(start.recorded(), first - 1), offset, request.nowMs());
         var replay = new ProducerReplay(producers);
@@ -402,11 +404,12 @@ public final class LogRecovery {
 
     private void finishProducers(long startOffset, long endOffset, boolean scanned)
             throws IOException {
-        // If a segment was scanned, missing snapshots prove nothing: a scan deletes snapshots, and
-        // leaves the producer state as of the end of that segment.
+        // A log without producer snapshots may still have producer state if a segment was scanned:
+        // a scan deletes snapshots, and rebuilds the state only up to the end of that segment.
         boolean hadSnapshots = !producers.snapshots().isEmpty() || lost.hadSnapshots();
         if (trust == Trust.CLEAN_STOP && !hadSnapshots && lastScanned == null) {
-            // A clean shutdown leaves a snapshot unless there was no producer state.
+            // Skip the replay: a clean shutdown leaves a producer snapshot unless the log has no
+            // producer state.
             producers.endOffset(endOffset);
         } else {
             rebuildProducersTo(endOffset);
@@ -432,7 +435,8 @@ public final class LogRecovery {
             return false;
         }
         if (trust == Trust.FLUSHED) {
-            // The recovered records are served from now on, and so must survive the next crash.
+            // Sync the unflushed records that recovery has kept: they are served from now on, and
+            // so must survive the next crash.
             PartitionMetadata.force(disk, directory, request.mayHideFailedWrites());
             forceFrom(request.recoveryPoint());
         }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// @param marked the offset of the [Mark#LOG_START] file, which replaces the checkpoint while the
 ///   disk is full, or [Mark#NONE]
 public record LogStart(boolean isTiered, boolean isListed, long stored, long marked) {
-    /// Starts the log at its first segment. For a log that has neither checkpoints nor remote
-    /// records.
+    /// Takes the first segment's base offset as the log start offset. For a log that has neither
+    /// checkpoints nor remote records.
     public static final LogStart FIRST_SEGMENT = new LogStart(false, false, 0, Mark.NONE);
 
     /// Combines the log start offset from the checkpoint with the one that the last clean shutdown
@@ -47,12 +47,14 @@ public record LogStart(boolean isTiered, boolean isListed, long stored, long mar
                             : Math.min(checkpointed, summary.logStartOffset());
         } else if (summary != null
                 && summary.logStartOffset() != summary.segments().getFirst().baseOffset()) {
-            // Use the manifest's offset only if it differs from the first segment's. Otherwise it
-            // would hide older segments that an operator has restored, which Kafka serves.
+            // Use the log start offset of the last clean shutdown only if it differed from the
+            // first segment's base offset. Otherwise it would hide older segments that an operator
+            // has restored, which Kafka serves.
             stored = summary.logStartOffset();
         }
-        // If the manifest shows remote records, its offset is preferred to the leader epochs, which
-        // may have been rebuilt from the local segments alone.
+        // If the log had remote records at the last clean shutdown, prefer its start offset of that
+        // time to the start of the first leader epoch: the epochs may have been rebuilt from the
+        // local segments alone.
         boolean hadRemoteRecords =
                 summary != null
                         && summary.logStartOffset() < summary.segments().getFirst().baseOffset();
@@ -102,8 +104,8 @@ public record LogStart(boolean isTiered, boolean isListed, long stored, long mar
         return Math.max(offset, marked);
     }
 
-    /// Whether the log start offset is taken from its checkpoint alone, regardless of the local
-    /// segments. This applies to a tiered log that the checkpoint lists.
+    /// Whether the log start offset is taken from `log-start-offset-checkpoint` alone, regardless
+    /// of the local segments. This applies to a tiered log that the checkpoint lists.
     boolean isFromCheckpoint() {
         return isTiered && isListed;
     }

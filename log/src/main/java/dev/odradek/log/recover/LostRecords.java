@@ -46,8 +46,8 @@ final class LostRecords {
     private final Map<Long, Long> lostUntil = new HashMap<>();
     private final @Nullable LogSummary atShutdown;
     private SegmentInventory stored = SegmentInventory.EMPTY;
-    // The segment inventory that recovery relies on. It is empty if the file on disk does not match
-    // the log's segments, as after an operator has replaced them.
+    // The flushed segments that the log must still have. Empty if the stored list of them does not
+    // match the `.log` files, as after an operator has replaced them.
     private SegmentInventory inventory = SegmentInventory.EMPTY;
 
     /// @param summary the state of the log that the last clean shutdown recorded, or null
@@ -72,8 +72,8 @@ final class LostRecords {
         return inventory;
     }
 
-    /// Updates the inventory file so that it lists no segment or byte that the recovered log lacks.
-    /// This must happen before new records reuse those offsets.
+    /// Updates the file that lists the flushed segments, so that it has no segment or byte that the
+    /// recovered log lacks. This must happen before new records reuse the missing offsets.
     void limitInventory(List<Segment> recovered) throws IOException {
         SegmentInventory limited = inventory.limitedTo(recovered);
         if (!limited.equals(stored)) {
@@ -100,7 +100,7 @@ final class LostRecords {
         return true;
     }
 
-    /// Whether the last shutdown is known to have left producer snapshots.
+    /// Whether the last shutdown was clean and recorded that the log had producer snapshot files.
     boolean hadSnapshots() {
         return atShutdown != null && !atShutdown.snapshots().isEmpty();
     }
@@ -125,9 +125,9 @@ final class LostRecords {
                 continue;
             }
 
-            // The records are not lost if the previous segment covers them, or if they may be in
-            // remote storage. Local retention removes a segment from the inventory before it
-            // deletes the file, so that does not apply to a segment that is still listed.
+            // A missing segment is not lost if the previous one covers its offsets, or if local
+            // retention may have left it only in remote storage. Retention first removes a segment
+            // from the [SegmentInventory], so it has not deleted one that is still there.
             boolean mayBeElsewhere =
                     previous == null
                             ? request.start().isFromCheckpoint() && !inventory.expects(baseOffset)
@@ -139,8 +139,8 @@ final class LostRecords {
                     orphans.contains(baseOffset),
                     mayBeElsewhere)) {
                 mark(baseOffset, baseOffset, next);
-                // The placeholder has no record timestamps, so retention uses its modification
-                // time.
+                // Give the one-byte file that replaces the lost segment the next segment's
+                // modification time, which retention uses for a segment without timestamps.
                 disk.lastModifiedMs(file(baseOffset), disk.lastModifiedMs(file(next)));
                 segments.add(baseOffset);
                 lostUntil.put(baseOffset, skipLost(next));
@@ -206,8 +206,8 @@ final class LostRecords {
         return inventory.entry(segment.baseOffset()).abortedTransactions();
     }
 
-    /// Returns an exclusive upper bound for the offsets in a segment. It reveals a damaged base
-    /// offset in the last batch of a log, which neither a CRC nor a following batch can do.
+    /// Returns an exclusive upper bound for the offsets in a segment. Only this bound can reveal a
+    /// damaged base offset in a log's last batch: no CRC covers that field, and no batch follows.
     long offsetBound(Segment segment) throws IOException {
         boolean isUnchangedEnd =
                 atShutdown != null
@@ -219,8 +219,8 @@ final class LostRecords {
     }
 
     /// Whether a segment's transaction index can be assumed to list all its aborted transactions. A
-    /// segment without any has no such file, so a missing file is accepted only if the last clean
-    /// shutdown recorded none, or, without that record, if the time index still exists.
+    /// segment without aborts has no `.txnindex` file, so a missing file is accepted only if the
+    /// last clean shutdown recorded none, or, without that record, if the time index still exists.
     boolean hasAbortIndex(Segment segment) throws IOException {
         SegmentSummary summary = summaries.get(segment.baseOffset());
         int entries = SegmentRecovery.readOldAborted(segment).size();

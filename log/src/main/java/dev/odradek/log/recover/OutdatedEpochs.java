@@ -29,8 +29,8 @@ record OutdatedEpochs(LeaderEpochs checkpoint, List<Segment> segments) {
         }
     }
 
-    /// Whether the last batch below `offset` has a different leader epoch than the checkpoint gives
-    /// it.
+    /// Whether the last batch below `offset` has a different leader epoch than
+    /// `leader-epoch-checkpoint` has for its offset.
     ///
     /// @param isOneEnough false to require that the batch before it differs too. No CRC covers the
     ///   epoch in a batch header, so a single difference may be damage
@@ -92,8 +92,8 @@ record OutdatedEpochs(LeaderEpochs checkpoint, List<Segment> segments) {
             }
             return null;
         } catch (DamagedSegmentException | CorruptIndexException _) {
-            // Damage must not fail the startup. Fetches and the background verification report it
-            // later.
+            // A damaged segment or index must not fail the startup. A fetch or the background scrub
+            // of the segments reports it later.
             return null;
         }
     }

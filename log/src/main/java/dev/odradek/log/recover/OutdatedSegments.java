@@ -72,8 +72,9 @@ record OutdatedSegments(RecoveryRequest request, DamagedFiles kept) {
         return SegmentOverlap.positionOf(disk(), segment.logFile(), from, nextBaseOffset) >= 0;
     }
 
-    /// Copies the batches of an outdated segment from `fromOffset` on into a new segment, if no
-    /// other segment has them or no later segment would remain.
+    /// Before a segment that an earlier one overlaps is removed, copies its batches from
+    /// `fromOffset` on into a new segment, if no other segment has them or no later one would
+    /// remain.
     private void keepRest(Path outdated, long fromOffset, List<Segment> later) throws IOException {
         int position = SegmentOverlap.positionOf(disk(), outdated, 0, fromOffset);
         if (later.isEmpty() || (position >= 0 && later.getFirst().baseOffset() > fromOffset)) {

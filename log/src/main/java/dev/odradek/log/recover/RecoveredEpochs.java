@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recovers the leader epochs of a log from its checkpoint and from the batches that [LogRecovery]
-/// scans.
+/// Recovers the leader epochs of a log from `leader-epoch-checkpoint` and from the batches that
+/// [LogRecovery] scans.
 final class RecoveredEpochs {
     private static final Logger log = LoggerFactory.getLogger(RecoveredEpochs.class);
 
@@ -99,7 +99,8 @@ final class RecoveredEpochs {
                     epochsOnDisk,
                     corrected);
             epochs = corrected;
-            // Without the epochs of the remote records, the checkpoint counts as lost.
+            // Treat the leader epoch checkpoint as lost if the corrected epochs do not reach back
+            // to the log start offset, as when those of remote records are unknown.
             hasEpochFile = corrected.epochForOffset(startOffset) >= 0;
         }
         if (request.trust() != Trust.CLEAN_STOP
@@ -109,9 +110,9 @@ final class RecoveredEpochs {
             epochs = EarlierEpochs.extend(epochs, startOffset, endOffset, segments);
         }
         epochs = epochs.truncateFromStart(startOffset);
-        // Do not write a checkpoint that lacks the epochs of remote records. Until the log start
-        // offset is checkpointed, the next recovery would derive it from the first epoch in that
-        // file, and would thus drop the remote records.
+        // Do not write a leader epoch checkpoint that lacks the epochs of remote records. Until the
+        // log start offset is checkpointed, the next recovery would derive it from the first epoch
+        // in that file, and would thus drop the remote records.
         boolean wouldRaiseStart =
                 request.start().isFromEpochs()
                         && !hasEpochFile
@@ -134,8 +135,9 @@ final class RecoveredEpochs {
         LeaderEpochs known = current().truncateFromEnd(endOffset);
         var outdated = new OutdatedEpochs(epochsOnDisk, segments);
         if (summary != null && summary.logEndOffset() == endOffset) {
-            // The clean shutdown's manifest has a checksummed copy of the epochs. Unlike a check of
-            // the last batch, it also reveals wrong entries before the last one.
+            // The last clean shutdown recorded a checksummed copy of the leader epochs. Unlike a
+            // comparison with the log's last batch, it also reveals wrong earlier entries in the
+            // epoch checkpoint.
             LeaderEpochs atShutdown = summary.epochs().truncateFromEnd(endOffset);
             long from = Math.max(startOffset, summary.logStartOffset());
             if (atShutdown.divergence(known, from) < endOffset
@@ -145,8 +147,8 @@ final class RecoveredEpochs {
             }
         }
         if (!(scanned.first() instanceof EpochEntry first)) {
-            // After a crash, one batch with a different epoch overrules the checkpoint, as it does
-            // in a scan. After a clean shutdown, two are needed.
+            // After a crash, the epoch checkpoint is rebuilt if the log's last batch contradicts
+            // it. After a clean shutdown, the batch before that must contradict it too.
             return outdated.isOutdatedBelow(endOffset, request.trust() != Trust.CLEAN_STOP)
                     ? outdated.rebuild(startOffset, endOffset)
                     : null;
@@ -155,7 +157,8 @@ final class RecoveredEpochs {
         if (epochsOnDisk.epochForOffset(scannedFrom) == first.epoch()) {
             return null;
         }
-        // The checkpoint lacks a flushed epoch, so it may also lack those of remote records.
+        // If the epoch checkpoint is wrong about the first local batch, although that was flushed,
+        // it may also lack the leader epochs of the records in remote storage.
         boolean mayLackRemoteEpochs =
                 scannedFrom < request.recoveryPoint()
                         && startOffset < scannedFrom

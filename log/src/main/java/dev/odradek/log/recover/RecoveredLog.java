@@ -10,7 +10,8 @@ import java.util.List;
 ///
 /// @param segments at least one; the indexes of the last segment are in memory
 /// @param producers the producer state as of `logEndOffset`
-/// @param scannedBytes the bytes that were scanned because they could not be trusted
+/// @param scannedBytes the bytes that were read to validate segments or to rebuild indexes and
+///   producer state
 /// @param truncatedBytes the bytes that were truncated or remain unreadable
 /// @param directoryDurable whether the partition directory, its `partition.metadata` and their
 ///   directory entries are durable
@@ -51,7 +52,6 @@ public record RecoveredLog(
                 epochs);
     }
 
-    /// Returns a copy with the given durability of the partition directory.
     public RecoveredLog directoryDurable(boolean durable) {
         return new RecoveredLog(
                 segments,

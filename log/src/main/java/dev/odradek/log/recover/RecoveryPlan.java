@@ -11,14 +11,16 @@ import java.io.IOException;
 import java.util.List;
 
 /// The result of the first step of recovery, which cleans up a partition directory and determines
-/// how far its files are trusted and which segments must be scanned.
+/// which segments must be scanned.
 ///
-/// @param window the segments that may have incomplete writes, and the level of trust for the scan
+/// @param window the segments that may have incomplete writes, and the kind of shutdown or crash
+///   that the scan assumes
 /// @param start the stored values from which the log start offset is determined
 /// @param files the files that remain after the cleanup
-/// @param segments the unopened segments in offset order, including placeholders for lost ones
-/// @param firstScanned the index of the first segment to scan, or the number of segments if all are
-///   trusted
+/// @param segments the unopened segments in offset order, including one-byte placeholders for lost
+///   ones
+/// @param firstScanned the index of the first segment to scan, or the number of segments if none is
+///   scanned
 /// @param wasTruncating whether the previous process stopped during a truncation
 /// @param hasLostEnd whether the files of the newest segments are missing
 record RecoveryPlan(
@@ -33,11 +35,11 @@ record RecoveryPlan(
     /// Prepares the recovery of a log: completes or rolls back interrupted file operations, creates
     /// placeholder files for lost segments, and reads the leader epoch checkpoint into `epochs`.
     ///
-    /// The files are trusted as far as the request says, with two exceptions. A process crash
-    /// during a truncation counts as a power failure; see [Mark#TRUNCATING]. And if a log needs no
-    /// scan but has no leader epochs, its last non-empty segment is scanned as after a process
-    /// crash. That supplies the latest epoch, without which a follower could not find where its log
-    /// diverges from the leader's.
+    /// The kind of shutdown or crash in `request` determines the segments to scan, with two
+    /// exceptions. A process crash during a truncation counts as a power failure; see
+    /// [Mark#TRUNCATING]. And if a log needs no scan but has no leader epochs, its last non-empty
+    /// segment is scanned as after a process crash. That supplies the latest epoch, without which a
+    /// follower could not find where its log diverges from the leader's.
     static RecoveryPlan prepare(RecoveryRequest request, LostRecords lost, RecoveredEpochs epochs)
             throws IOException {
         Disk disk = request.handles().disk();
@@ -87,8 +89,8 @@ record RecoveryPlan(
         return scans() ? segments.get(firstScanned).baseOffset() : Long.MAX_VALUE;
     }
 
-    /// Returns the index of the first segment that the last crash has left untrusted, or the number
-    /// of segments if all are trusted.
+    /// Returns the index of the first segment that must be scanned because of a crash, or the
+    /// number of segments if there is none.
     private static int untrustedFrom(List<Segment> found, CrashWindow window) {
         int first = found.size();
         long nextBaseOffset = SegmentExtent.UNKNOWN_END;

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 ///
 /// @param start the stored values from which the log start offset is determined
 /// @param recoveryPoint the checkpointed offset below which everything was flushed, or 0
-/// @param trust how much of the files can be trusted without validation
+/// @param trust how the previous process stopped, which determines the segments to validate
 /// @param mayHideFailedWrites whether the page cache may hold data after the recovery point whose
 ///   writeback failed
 /// @param compacted whether the log may have offset gaps
@@ -48,13 +48,13 @@ public record RecoveryRequest(
     /// How the previous broker process stopped, which determines how much of its files recovery can
     /// use without validation.
     public enum Trust {
-        /// A clean shutdown. All files are trusted.
+        /// The broker shut down cleanly, so its segments need no validation.
         CLEAN_STOP,
         /// The process crashed, but the page cache still has everything that it wrote. Only the end
         /// of the last segment may be incomplete, and that segment's newest index entries, which
         /// were buffered in memory, are lost.
         PAGE_CACHE,
-        /// The machine may have crashed. Only flushed data is trusted.
+        /// The machine may have crashed, so all data after the recovery point must be validated.
         FLUSHED
     }
 }

@@ -9,7 +9,7 @@ import dev.odradek.log.recover.RecoveryRequest.Trust;
 ///
 /// | finding | evidence | decision |
 /// | --- | --- | --- |
-/// | a gap before the next segment | the segments are known to have been contiguous | cut and save |
+/// | a gap before the next segment | the segments were contiguous, and nothing suggests compaction since | cut and save |
 /// | | otherwise, because compaction leaves such gaps | keep |
 /// | a missing `.log` file | its records may be elsewhere | keep |
 /// | | the [SegmentInventory] lists it | keep as damaged |
@@ -45,9 +45,10 @@ public final class RecoveryRules {
         /// The damaged range stays in the log, and reads of its offsets fail until it is repaired
         /// from another replica.
         KEEP_AS_DAMAGED,
-        /// The log is truncated here, and the removed bytes are discarded.
+        /// The log is truncated after the last valid batch, and the removed bytes are discarded.
         CUT,
-        /// The log is truncated here, and the removed bytes are saved as `.damaged` files.
+        /// The log is truncated after the last valid batch, and the removed bytes are saved as
+        /// `.damaged` files.
         CUT_AND_SAVE
     }
 
@@ -95,8 +96,8 @@ public final class RecoveryRules {
     enum Following {
         NOTHING,
         RECORDS,
-        /// A valid batch follows, its leader epoch matches the known epochs, and other replicas can
-        /// repair this log.
+        /// A valid batch follows the invalid bytes, its leader epoch matches the log's epoch
+        /// history, and other replicas can repair this log.
         REPAIRABLE_RECORDS
     }
 
@@ -118,12 +119,13 @@ public final class RecoveryRules {
     public enum MetadataDecision {
         /// Truncate the log, because the removed bytes are the remains of an interrupted write.
         CUT,
-        /// Continue with the next segment, because a snapshot replaces the damaged one.
+        /// Drop the damaged segment of the metadata log, because a snapshot covers all its offsets.
         DROP_SEGMENT,
-        /// Continue with the records after the snapshot, which replaces the damaged ones. Report a
-        /// loss instead if the damage hides where those records begin.
+        /// Resume the metadata log after the latest snapshot, which covers the first damaged
+        /// offset. Report a loss instead if the damage hides where the records after the snapshot
+        /// begin.
         RESUME_AT_SNAPSHOT,
-        /// Report that the truncation may remove committed records.
+        /// Report that truncating the metadata log may remove committed records.
         REPORT_LOSS
     }
 
@@ -163,9 +165,9 @@ public final class RecoveryRules {
     public static boolean isLoss(LogEnd evidence) {
         return switch (evidence) {
             case EndOffset end -> end.endOffset() < end.flushedOffset();
-            // A missing last segment is reported only after a process crash. A clean shutdown
-            // leaves exact checkpoints, which reveal the loss, and after a power failure no log
-            // counts as complete.
+            // A missing last segment is reported only after a process crash. After a clean shutdown
+            // the checkpointed recovery point reveals the loss, and after a power failure every log
+            // is assumed to have lost records anyway.
             case LastSegment last ->
                     last.trust() == Trust.PAGE_CACHE && last.isListed() && !last.exists();
         };

@@ -27,8 +27,8 @@ final class ScannedEpochs implements SegmentVisitor {
         return epochs;
     }
 
-    /// Returns the leader epoch and offset of the first scanned batch that was compared with the
-    /// checkpoint, or null if there was none.
+    /// Returns the leader epoch and offset of the first batch that recovery has compared with the
+    /// leader epoch checkpoint, or null if there was none.
     @Nullable EpochEntry first() {
         return first;
     }
@@ -43,15 +43,16 @@ final class ScannedEpochs implements SegmentVisitor {
         RecordBatchView batch = scan.batch();
         int epoch = batch.partitionLeaderEpoch();
         if (epoch >= 0 && !precedesKnownEpochs(batch.lastOffset()) && !hasDamagedEpoch(scan)) {
-            // A batch may begin before the log start offset, where the checkpoint has no epoch.
-            // Treating that as a conflict would drop the later epochs whose records were all
-            // removed by compaction.
+            // A batch may begin before the log start offset, where the leader epoch checkpoint has
+            // no entry, so compare from its first entry on. A mismatch would drop the later epochs
+            // whose records were all removed by compaction.
             long firstOffset = Math.max(batch.baseOffset(), knownFrom());
             if (first == null) {
                 first = new EpochEntry(epoch, firstOffset);
             }
-            // Check the batch's last offset too. The checkpoint may still have an epoch of
-            // truncated records that starts inside the batch that replaced them.
+            // Compare the leader epoch at the batch's last offset too. The epoch checkpoint may
+            // still have an epoch of truncated records that starts inside the batch that replaced
+            // them.
             epochs = epochs.confirm(epoch, firstOffset).confirm(epoch, batch.lastOffset());
         }
     }
@@ -76,8 +77,8 @@ final class ScannedEpochs implements SegmentVisitor {
 
     /// Whether the leader epoch in the current batch's header is damaged: the batch was flushed,
     /// its epoch is out of order, and the checkpoint agrees with the next batch. Such an epoch must
-    /// not replace the checkpoint's entries, which the background verification needs to find and
-    /// repair the batch.
+    /// not replace the checkpoint's entries, which the background scrub of the segments needs to
+    /// find and repair the batch.
     private boolean hasDamagedEpoch(BatchFileScan scan) throws IOException {
         long offset = scan.batch().baseOffset();
         int epoch = scan.batch().partitionLeaderEpoch();

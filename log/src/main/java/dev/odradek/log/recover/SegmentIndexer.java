@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// order.
 final class SegmentIndexer {
     private static final Logger log = LoggerFactory.getLogger(SegmentIndexer.class);
-    // The number of bytes at the end of a segment whose CRCs are verified even if the page cache is
-    // trusted. Larger than a single append under the default settings.
+    // The number of bytes at the end of a segment whose CRCs are verified even if only the process
+    // crashed, and the page cache survived. Larger than a single append under the default settings.
     private static final int TAIL_BYTES = 4 * 1024 * 1024;
 
     private final RecoveryRequest request;
@@ -178,8 +178,8 @@ final class SegmentIndexer {
         }
     }
 
-    /// Writes the pending index blocks. A full disk does not stop recovery: the entries then stay
-    /// on the heap.
+    /// Writes a segment's buffered index entries to its index files. A full disk does not stop
+    /// recovery: the entries then stay on the heap.
     private void writeIndexBlocks(Segment segment) throws IOException {
         if (isDiskFull) {
             return;

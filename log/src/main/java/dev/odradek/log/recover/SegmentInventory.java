@@ -40,8 +40,8 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
     private static final int ENTRY_BYTES = Long.BYTES + 2 * Integer.BYTES;
     private static final int FRAME_BYTES = Byte.BYTES + Integer.BYTES;
 
-    /// The minimum file size and number of aborted transactions that a listed segment must have. A
-    /// segment with less has lost data.
+    /// The file size and number of aborted transactions that were recorded for a flushed segment. A
+    /// segment that now has less has lost data.
     public record Entry(int sizeBytes, int abortedTransactions) {
         private static final Entry NONE = new Entry(0, 0);
 
@@ -56,7 +56,7 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         }
     }
 
-    /// Returns the inventory that lists the closed, flushed ones among `segments`.
+    /// Returns an inventory of those `segments` that are closed and flushed.
     ///
     /// @param segments consecutive segments; the last counts as active
     /// @param flushedOffset the segments that end at or before this offset are durable, with their
@@ -70,24 +70,26 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         return entries.isEmpty() ? EMPTY : new SegmentInventory(entries);
     }
 
-    /// Returns the base offset of the segment after the listed ones, or -1 if none is listed.
+    /// Returns the base offset of the segment after the last one that is recorded as flushed, or -1
+    /// if none is recorded.
     public long endOffset() {
         return entries.isEmpty() ? -1 : entries.lastKey();
     }
 
-    /// Returns the entry of the segment at `baseOffset`, or an entry of size 0 if it is not listed.
+    /// Returns the recorded sizes of the segment at `baseOffset`, or an entry of size 0 if this
+    /// inventory of flushed segments lacks it.
     public Entry entry(long baseOffset) {
         return entries.getOrDefault(baseOffset, Entry.NONE);
     }
 
-    /// Whether the segment at `baseOffset` is listed with a size above 0, so that its `.log` file
-    /// must exist.
+    /// Whether the segment at `baseOffset` is recorded as flushed and not empty, so that its `.log`
+    /// file must exist.
     public boolean expects(long baseOffset) {
         return entry(baseOffset).sizeBytes() > 0;
     }
 
-    /// Returns this inventory reduced to a log that consists of `segments`: without entries outside
-    /// their offset range, and with no entry larger than its segment.
+    /// Returns this list of flushed segments reduced to a log that consists of `segments`: without
+    /// entries outside their offset range, and with no entry larger than its segment.
     public SegmentInventory limitedTo(List<Segment> segments) {
         SegmentInventory other = of(segments, endOffset());
         if (other.entries.isEmpty()) {
@@ -100,9 +102,9 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         return new SegmentInventory(common);
     }
 
-    /// Returns this inventory if it matches the `.log` files on disk. Returns [#EMPTY] if there are
-    /// unknown segments between the listed ones, as when an operator has replaced the files with
-    /// those of another replica.
+    /// Returns this list of flushed segments, or [#EMPTY] if its offset range contains a `.log`
+    /// file that it does not list, as when an operator has replaced the files with those of another
+    /// replica.
     ///
     /// @param found the base offsets of the `.log` files
     public SegmentInventory ifDescribes(NavigableSet<Long> found) {
@@ -117,7 +119,8 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         return directory.resolve(SegmentFiles.INVENTORY);
     }
 
-    /// Reads the inventory file of a partition directory. The file must exist.
+    /// Reads the file that lists the flushed segments of a partition directory. The file must
+    /// exist.
     ///
     /// @return [#EMPTY] if the file is corrupt
     public static SegmentInventory read(Disk disk, Path directory) throws IOException {
@@ -137,9 +140,9 @@ public record SegmentInventory(NavigableMap<Long, Entry> entries) {
         return new SegmentInventory(entries);
     }
 
-    /// Durably replaces the inventory file, which may list more than this inventory does. If the
-    /// disk is full, deletes the file instead, because a full disk must not prevent the removal of
-    /// segments.
+    /// Durably overwrites the file that lists the flushed segments, as is required before one of
+    /// them is shortened or deleted. If the disk is full, deletes the file instead, because a full
+    /// disk must not prevent the removal of segments.
     ///
     /// @return the inventory that is now stored
     public SegmentInventory writeOrDelete(Disk disk, Path directory) throws IOException {

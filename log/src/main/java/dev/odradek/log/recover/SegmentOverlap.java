@@ -51,7 +51,7 @@ public final class SegmentOverlap {
     /// Returns the offset up to which the segment at `baseOffset` overlaps and replaces the later
     /// ones, or the base offset of the next segment if it replaces none. A damaged segment replaces
     /// none. No CRC covers a batch's base offset, so if only one batch overlaps, the indexes and
-    /// the later segments must confirm it.
+    /// the later segments must confirm the overlap.
     ///
     /// @param later the base offsets of the later segments, at least one
     public static long replacedUntil(

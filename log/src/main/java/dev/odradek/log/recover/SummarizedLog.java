@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class SummarizedLog {
     private SummarizedLog() {}
 
-    /// Returns the restored log, or null if the directory has changed since the summary and must be
-    /// loaded normally.
+    /// Returns the restored log, or null if its directory has changed since the clean shutdown that
+    /// wrote `summary`, and must be recovered from its files.
     public static @Nullable RecoveredLog open(RecoveryRequest request, LogSummary summary)
             throws IOException {
         Disk disk = request.handles().disk();

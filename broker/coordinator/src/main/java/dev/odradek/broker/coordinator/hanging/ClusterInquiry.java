@@ -300,8 +300,9 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
         return done;
     }
 
-    /// Returns a handler for [CompletableFuture#exceptionally] that passes a failed request to
-    /// `action` and lets the future succeed. Any other exception is a bug, and is thrown again.
+    /// Returns a handler for [CompletableFuture#exceptionally] that passes a
+    /// [RequestFailedException] to `action` and lets the future succeed. Any other exception is a
+    /// bug, and is thrown again.
     static Function<Throwable, @Nullable Void> onFailure(Consumer<RequestFailedException> action) {
         return thrown -> {
             if (!(thrown.getCause() instanceof RequestFailedException failure)) {

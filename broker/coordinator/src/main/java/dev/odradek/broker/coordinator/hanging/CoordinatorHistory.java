@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param coordinatorEpoch the leader epoch of that `__transaction_state` partition just before the
 ///   records were read
 record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
-    /// The history of a producer that no coordinator lists.
+    /// The empty history of a producer ID that ListTransactions finds at no coordinator.
     static final CoordinatorHistory NONE = new CoordinatorHistory(List.of(), Integer.MAX_VALUE);
 
     /// The transaction version from which each transaction ends with a new epoch (KIP-890).
@@ -205,15 +205,16 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
                 && attempts.getLast().additionOf(partition).isPresent();
     }
 
-    /// Returns the latest producer epoch, or -1 if there is none.
+    /// Returns the producer epoch of the latest `__transaction_state` record, or -1 if there is
+    /// none or it has another producer ID.
     int epoch() {
         return changes.isEmpty() ? -1 : changes.getLast().epoch;
     }
 
     /// Returns the coordinator epoch in which the producer first got an epoch above `epoch`, or the
-    /// current coordinator epoch if these records show no such bump. If a marker has a higher
-    /// producer epoch but an earlier coordinator epoch, the coordinator's log has lost its
-    /// decision.
+    /// current coordinator epoch if `__transaction_state` shows no such bump. A marker with a
+    /// producer epoch above `epoch` from an earlier coordinator epoch stems from a commit or abort
+    /// that the coordinator's log has lost.
     int coordinatorEpochAfter(short epoch) {
         return changes.stream()
                 .filter(each -> each.epoch > epoch)
@@ -222,8 +223,8 @@ record CoordinatorHistory(List<Change> changes, int coordinatorEpoch) {
                 .orElse(coordinatorEpoch);
     }
 
-    /// Whether the timestamps of the records never decrease, so that they show no sign of a
-    /// coordinator's clock being set back.
+    /// Whether the timestamps of the producer's `__transaction_state` records never decrease, and
+    /// so show no sign of a coordinator's clock being set back.
     boolean isInTimeOrder() {
         return IntStream.range(1, changes.size())
                 .allMatch(i -> changes.get(i - 1).timeMs <= changes.get(i).timeMs);

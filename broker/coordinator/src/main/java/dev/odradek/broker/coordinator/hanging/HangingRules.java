@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// epoch tells the two uses apart.
 ///
 /// Without epoch bumps, the open transaction is matched with the first one in the coordinator's log
-/// that includes this partition and began after the partition's previous marker. That compares
+/// that includes this partition and began after the producer's previous marker there. That compares
 /// clocks, so it overrules a transaction that the coordinator has in progress only if
 /// [TransactionHolds#usesTimestamps] allows it.
 final class HangingRules {
@@ -83,7 +83,8 @@ final class HangingRules {
     private final short epoch;
     private final boolean trustsClock;
     private final List<Attempt> attempts;
-    // The earliest transaction in the coordinator's log that may be the open one, or null.
+    // The earliest transaction in the coordinator's log that may be the one that is open in the
+    // partition, or null.
     private final @Nullable Attempt own;
     private final boolean isIdentified;
 
@@ -106,8 +107,8 @@ final class HangingRules {
                 attempt.additions().getFirst().timeMs() < subject.sinceMs()
                         && attempt.decision() instanceof Change decision
                         && decision.timeMs() <= subject.sinceMs();
-        // A partition is added to a transaction before its records are written. An addition after
-        // this broker's restart therefore cannot belong to records from before the restart.
+        // A partition is added to a transaction before its records are written. So a transaction
+        // that added the partition after this broker's restart cannot own records from before it.
         boolean isLater =
                 trustsClock
                         && addition.timeMs() >= subject.restartMs
@@ -184,8 +185,9 @@ final class HangingRules {
                     ? decided(own, decision)
                     : null;
         }
-        // The coordinator may have lost a commit. With an epoch bump per transaction, that need not
-        // be ruled out now, because [TransactionHolds] checks again when an abort marker arrives.
+        // The coordinator shows the transaction as ongoing, but may have lost its commit. With an
+        // epoch bump per transaction, it can still be left to the coordinator: [TransactionHolds]
+        // delays an abort marker until this decision has been made again.
         return own.bumpsEpochs() ? new Verdict.Known(epoch) : null;
     }
 
@@ -200,8 +202,9 @@ final class HangingRules {
                         && (own == null || isIdentified || isOutdated(own)));
     }
 
-    /// Whether a transaction from the coordinator's log began before this partition's previous
-    /// marker. That marker has then already ended it, and the coordinator has lost the decision.
+    /// Whether a transaction from the coordinator's log began before the producer's previous marker
+    /// in this partition. That marker has then already ended it, and the coordinator has lost the
+    /// PrepareCommit or PrepareAbort record.
     private boolean isOutdated(Attempt attempt) {
         return trustsClock
                 && !isIdentified

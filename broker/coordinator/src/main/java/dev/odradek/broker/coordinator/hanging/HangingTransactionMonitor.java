@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Long transactions are normal, so an open transaction is first checked after a delay. It is
 /// checked at once if it began under an earlier leader, as every transaction that has survived a
-/// power failure did, or if [TransactionHolds] is delaying a request because of it.
+/// power failure did, or if [TransactionHolds] is delaying a produce request or marker because of
+/// it.
 @OwnedBy("its queue")
 public final class HangingTransactionMonitor {
     private static final Logger log = LoggerFactory.getLogger(HangingTransactionMonitor.class);
@@ -60,8 +61,8 @@ public final class HangingTransactionMonitor {
         final long highWatermark;
         final long sinceMs;
         long dueMs;
-        // The number of consecutive checks that could not determine the outcome of a transaction
-        // that blocks this last stable offset.
+        // The number of consecutive failures to determine whether a transaction that blocks the
+        // last stable offset was committed or aborted.
         int unresolvedChecks;
 
         Stall(LogOffsets offsets, long sinceMs, long dueMs) {
@@ -71,9 +72,9 @@ public final class HangingTransactionMonitor {
             this.dueMs = dueMs;
         }
 
-        /// Whether to report the blocking transaction to the operator. That takes two checks in a
-        /// row without an outcome, because one can be wrong while the coordinator moves to another
-        /// broker.
+        /// Whether to report the transaction that blocks the last stable offset to the operator.
+        /// Two attempts in a row to resolve it must have failed, because one can fail while the
+        /// coordinator moves to another broker.
         boolean needsOperator() {
             return unresolvedChecks > 1;
         }
@@ -92,8 +93,8 @@ public final class HangingTransactionMonitor {
     private Map<TopicPartition, Stall> stalls = Map.of();
     private boolean isRequestQueued;
 
-    /// Completes when the most recently queued check of open transactions has finished. Each check
-    /// waits for the previous one, so that two never end the same transaction.
+    /// Completes when the most recently queued check for hanging transactions has finished. Each
+    /// check waits for the previous one, so that two never end the same transaction.
     private CompletableFuture<Void> lastCheck = CompletableFuture.allOf();
 
     /// The last stable offset of each partition with a hanging transaction that only an operator

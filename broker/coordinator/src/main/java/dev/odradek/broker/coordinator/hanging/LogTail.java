@@ -50,8 +50,8 @@ final class LogTail<T> {
         this.extract = extract;
     }
 
-    /// Reads further backward until `isEnough` accepts the entries or the log start is reached, and
-    /// returns all entries so far in log order.
+    /// Reads further backward until `isEnough` accepts the entries extracted from the batches, or
+    /// the log start is reached, and returns all entries so far in log order.
     CompletableFuture<List<T>> readUntil(Predicate<List<T>> isEnough) {
         return resolve(position)
                 .thenAccept(offset -> position = offset)
@@ -103,8 +103,8 @@ final class LogTail<T> {
     }
 
     /// Fetches the batches from `offset` up to the part of the log that was already read, and adds
-    /// their entries to `window`. A batch that spans two such ranges counts only in the one that
-    /// has its last offset.
+    /// the entries that `extract` finds in them to `window`. A batch that spans two such offset
+    /// ranges counts only in the one that has its last offset.
     private CompletableFuture<Void> readWindow(long offset, List<T> window) {
         if (bytes > BYTES_MAX || entries.size() + window.size() > ENTRIES_MAX) {
             throw ClusterInquiry.failure(

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// producer has open transactions in several partitions, they share what has been read.
 @OwnedBy("the queue of its inquiry")
 final class ProducerEvidence {
-    /// A search for markers starts at least this long before the earliest timestamp that the marker
-    /// can have, to allow for inaccurate clocks.
+    /// A search for markers starts at least this long before the earliest timestamp that the open
+    /// transaction's marker can have, to allow for inaccurate clocks.
     private static final long MARGIN_MS = 60_000;
 
     private static final long PREVIOUS_BYTES_MAX = 64 << 20;
@@ -154,8 +154,8 @@ final class ProducerEvidence {
         private final short epoch;
         private final boolean bumpsEpochs;
         private final long openUntilMs;
-        // A marker with a timestamp below this one belongs to an earlier transaction of the
-        // producer.
+        // The earliest timestamp that the open transaction's marker can have. Older markers belong
+        // to the producer's earlier transactions.
         private final long markerMsMin;
         private final long fromMs;
 
@@ -164,12 +164,13 @@ final class ProducerEvidence {
             this.bumpsEpochs = rules.bumpsEpochs();
             this.openUntilMs = rules.openUntilMs(nowMs);
             this.markerMsMin = rules.unmarkedUntilMs() - HangingRules.SKEW_MS;
-            // Search from the earlier of the two times. Either can be too late: the producer's
-            // clock may be ahead, and the coordinator's record may have been written after the loss
-            // of records.
+            // Search for markers from the producer's last write, or from the last time at which the
+            // transaction is known to have been open, whichever is earlier. The producer's clock
+            // may be ahead, and the coordinator's timestamp may date from after it lost records.
             long earlierMs = Math.min(openUntilMs, Math.max(0, producer.lastTimestampMs()));
-            // The start time is rounded down, so that the searches for a producer's open
-            // transactions in different partitions can share their ListOffsets results.
+            // Round down the timestamp at which the search for markers starts, so that the searches
+            // for a producer's open transactions in different partitions can share their
+            // ListOffsets results.
             this.fromMs = Math.max(0, earlierMs / MARGIN_MS - 1) * MARGIN_MS;
         }
 
@@ -218,8 +219,8 @@ final class ProducerEvidence {
                             && trace.timestampMs() < markerMsMin);
         }
 
-        /// Whether the open transaction's marker may have been in the deleted start of a partition,
-        /// before all of the producer's batches that remain there.
+        /// Whether the open transaction's marker may have been below another partition's log start
+        /// offset, before all of the producer's batches that remain there.
         private boolean mayFollowMarker(List<ProducerTrace> traces, ActiveProducer state) {
             return state.lastTimestampMs() > openUntilMs
                     && (traces.isEmpty() || traces.getFirst().marker() != null)

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 final class Resolution {
     private static final Logger log = LoggerFactory.getLogger(Resolution.class);
 
-    /// The settings and times that apply to one check of open transactions.
+    /// The settings and times that apply to one attempt to end hanging transactions.
     ///
     /// @param timeoutMsMax `transaction.max.timeout.ms`
     /// @param mayBeHidden whether an authorizer may hide transactional IDs from this broker
@@ -50,12 +50,12 @@ final class Resolution {
     record Limits(
             long timeoutMsMax, boolean mayBeHidden, long expirationMs, long startMs, long nowMs) {}
 
-    /// The transactions that one check could not end.
+    /// The open transactions that one attempt at resolution could not end.
     ///
     /// @param unresolved the hanging transactions that stay open, each with the reason
     /// @param failed the transactions for which a request or a log read has failed
-    /// @param fenced the transactions whose producers this check has tried to fence, so that the
-    ///   next check can abort them
+    /// @param fenced the transactions whose producers this attempt has tried to fence, so that the
+    ///   next one can abort them
     record Result(
             Map<OpenTransaction, String> unresolved,
             Set<OpenTransaction> failed,
@@ -84,7 +84,7 @@ final class Resolution {
             new ClusterInquiry.Coordinators(Map.of(), List.of());
 
     /// @param markers writes a marker to the partition of an open transaction. If the write fails,
-    ///   the transaction stays open until the next check
+    ///   the transaction stays open until the next attempt to resolve it
     /// @param sender sends abort markers to the producer's other partitions, on any broker
     Resolution(
             ClusterInquiry inquiry,
@@ -102,7 +102,8 @@ final class Resolution {
         transactions.forEach(each -> partitionsOf(each).add(each.partition().topicPartition()));
     }
 
-    /// Checks the transactions, and starts writing the markers that are missing.
+    /// Determines the outcome of each open transaction, and starts writing the missing commit or
+    /// abort markers.
     ///
     /// @return a future that fails only because of a bug; failed requests are part of the result
     CompletableFuture<Result> run() {
@@ -121,8 +122,9 @@ final class Resolution {
                 .thenApply(_ -> result);
     }
 
-    /// Runs one step of the check of a transaction, unless that has ended meanwhile. A failed
-    /// request is recorded for this transaction, and does not stop the checks of the others.
+    /// Runs one step in resolving an open transaction, unless the transaction has ended meanwhile.
+    /// A failed request to a broker is recorded for this transaction, and does not affect the
+    /// others.
     private CompletableFuture<Void> step(
             OpenTransaction open, Supplier<CompletableFuture<Void>> step) {
         return CompletableFuture.allOf()
@@ -254,8 +256,8 @@ final class Resolution {
     }
 
     /// Bumps the epoch of a producer whose open transaction the coordinator has forgotten, so that
-    /// the next check can abort the transaction. Does nothing while the producer may still commit
-    /// it, unless a produce request or marker is already waiting for the transaction to end.
+    /// the next [Resolution] can abort the transaction. Does nothing while the producer may still
+    /// commit it, unless a produce request or marker is already waiting for the transaction to end.
     private CompletableFuture<Void> fence(OpenTransaction open, CoordinatorView view) {
         holds.onHanging(open);
         if (!open.isAwaited() && (view.isInProgress() || open.openMs() < view.timeoutMs())) {
@@ -268,8 +270,8 @@ final class Resolution {
         if (!fencedProducers.add(view.producerId())) {
             return CompletableFuture.allOf();
         }
-        // Query the coordinator again first. The search for markers takes a while, and fencing
-        // would abort a new transaction that the producer has begun meanwhile.
+        // Query the coordinator again before fencing the producer. The search for markers took a
+        // while, and fencing would abort a new transaction that the producer has begun meanwhile.
         return inquiry.coordinatorsOf(Set.of(view.producerId()))
                 .thenCompose(now ->
                         open.isUnchanged() && view.equals(now.views().get(view.producerId()))
@@ -285,9 +287,9 @@ final class Resolution {
         ActiveProducer producer = open.producer();
         int coordinatorEpoch = Math.max(0, producer.coordinatorEpoch());
         if (epoch == producer.epoch()) {
-            // Give the marker the current coordinator epoch. With an older one, a later check would
-            // take it, by its timestamp, for the marker of a later transaction in this producer
-            // epoch.
+            // Give the marker the current coordinator epoch. With an older one, [HangingRules]
+            // would later mistake this marker, by its timestamp, for that of a later transaction in
+            // the same producer epoch.
             coordinatorEpoch = Math.max(coordinatorEpoch, evidenceOf(open).coordinatorEpoch());
         }
         markers.accept(
@@ -306,7 +308,7 @@ final class Resolution {
             holds.onUncheckable(open);
         }
         // Report the transaction as unresolved only if its coordinator has responded, and will not
-        // end it. A coordinator that cannot be reached may still do so.
+        // end it. A coordinator that cannot be reached may still end it.
         if (viewOf(open) instanceof CoordinatorView view
                 && (!view.mayEnd(open) || holds.isHanging(open))) {
             result.unresolved.put(open, "a check failed because " + failure.reason());
@@ -321,8 +323,8 @@ final class Resolution {
         return coordinators.views().get(open.producer().producerId());
     }
 
-    /// Returns the mutable set of partitions in which this check examines or aborts a transaction
-    /// of the same producer.
+    /// Returns the mutable set of partitions in which this [Resolution] examines or aborts a
+    /// transaction of the producer of `open`.
     private Set<TopicPartition> partitionsOf(OpenTransaction open) {
         return partitions.computeIfAbsent(open.producer().producerId(), _ -> new HashSet<>());
     }

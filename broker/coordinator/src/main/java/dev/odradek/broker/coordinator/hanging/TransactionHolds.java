@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Delays the produce requests and markers that may belong to another transaction than the one that
-/// their producer has open in the partition. It also requests a check of that open transaction,
-/// which a [Resolution] carries out. The epochs in the table are producer epochs, relative to that
-/// of the open transaction.
+/// their producer has open in the partition. It also requests a *check*: a [Resolution] finds out
+/// from the coordinator whether the open transaction hangs, and tries to end it if so. The epochs
+/// in the table are producer epochs, relative to that of the open transaction.
 ///
 /// | what arrives | how long it waits |
 /// | --- | --- |
@@ -30,17 +30,17 @@ import org.jspecify.annotations.Nullable;
 /// | a marker of the next epoch, except a commit of transaction version 2 | for one check |
 /// | records or a marker of the same epoch before transaction version 2, if [#usesTimestamps] | for one check |
 ///
-/// The last two also occur when no records were lost, so they wait only if the open transaction
-/// began under an earlier leader.
+/// The last two cases also occur when no records were lost, so they wait only if the open
+/// transaction began under an earlier leader.
 @OwnedBy("any thread")
 public final class TransactionHolds implements TransactionGate {
     /// The longest delay of a produce request or marker that probably belongs to the open
-    /// transaction, if the checks of that transaction keep failing. It is then let through.
+    /// transaction, if the attempts to find out whether that transaction hangs keep failing.
     private static final long FAILING_MS_MAX = 30_000;
 
     /// The longest delay of a produce request or marker that probably belongs to the open
-    /// transaction, if the check of that transaction is only slow, for example because it is queued
-    /// after those of thousands of other producers.
+    /// transaction, if finding out whether that transaction hangs is only slow, for example because
+    /// thousands of other producers are queued before it.
     private static final long CHECKING_MS_MAX = 300_000;
 
     private static final int ABORT_BUMPS_MAX = 2;
@@ -50,8 +50,9 @@ public final class TransactionHolds implements TransactionGate {
 
     private record Key(TopicPartition partition, long producerId) {}
 
-    /// The results of checking one open transaction, and the state of the requests that are delayed
-    /// because of it. Valid for one leader epoch of the partition.
+    /// What is known about whether one open transaction hangs, and the state of the produce
+    /// requests and markers that are delayed because of it. Valid for one leader epoch of the
+    /// partition.
     private static final class Hold {
         final OpenTransaction open;
         final int leaderEpoch;
@@ -92,16 +93,17 @@ public final class TransactionHolds implements TransactionGate {
         this.image = image;
     }
 
-    /// Sets the callback that runs, on any thread, when a delayed produce request or marker needs a
-    /// check of an open transaction. [#requested] then returns that transaction.
+    /// Sets the callback that runs, on any thread, when a delayed produce request or marker needs
+    /// to know whether its producer's open transaction hangs. [#requested] then returns that
+    /// transaction.
     void onRequest(Runnable action) {
         onRequest = action;
     }
 
     /// Whether a comparison of timestamps may end a transaction that its coordinator still has in
     /// progress. Markers and coordinator records must then get their timestamps from the same
-    /// clock, so this must be the only broker. Even one clock can jump, so the broker must also
-    /// have possibly lost records before it started.
+    /// clock, so this must be the only broker. Even one clock can jump, so timestamps are used only
+    /// if the broker's last stop may have lost records.
     boolean usesTimestamps() {
         observeBrokers();
         return mayHaveLostRecords && !hasSeenOtherBrokers;
@@ -177,8 +179,8 @@ public final class TransactionHolds implements TransactionGate {
         boolean bumpsEpochs = end.transactionVersion() >= CoordinatorHistory.EPOCH_BUMPS_SINCE;
         return switch (bumps) {
             // A marker with the open transaction's producer epoch is delayed only if it comes from
-            // a newer coordinator. An operator's abort is not: it has the coordinator epoch that
-            // the partition already knows.
+            // a newer coordinator. An abort from `kafka-transactions.sh` is not delayed: it has the
+            // coordinator epoch that the partition already knows.
             case 0 ->
                     !bumpsEpochs
                             && isInherited(partition, open)
@@ -191,9 +193,10 @@ public final class TransactionHolds implements TransactionGate {
     }
 
     /// Whether a produce request or marker must be delayed because of its producer's open
-    /// transaction. If so, also requests a check of that transaction when one is due.
+    /// transaction. If so, also requests a [Resolution] of that transaction, subject to a backoff.
     ///
-    /// @param epoch the request passes once a check has let this producer epoch through
+    /// @param epoch the delay ends once the coordinator is known to have the open transaction in
+    ///   this producer epoch or a later one
     /// @param isLater whether the request certainly belongs to a later transaction than the open
     ///   one
     private boolean delays(Partition partition, ActiveProducer open, int epoch, boolean isLater) {
@@ -219,8 +222,8 @@ public final class TransactionHolds implements TransactionGate {
         return true;
     }
 
-    /// Returns the open transactions that need a check now, because a produce request or marker is
-    /// being delayed for them.
+    /// Returns the open transactions that must be checked for hanging now, because a produce
+    /// request or marker is being delayed for them.
     synchronized List<OpenTransaction> requested() {
         removeEnded();
         var requested = new ArrayList<OpenTransaction>();
@@ -240,7 +243,7 @@ public final class TransactionHolds implements TransactionGate {
     }
 
     /// Whether a produce request or marker has been delayed because of this producer's open
-    /// transaction in the partition, and no check has let it through since.
+    /// transaction in the partition, and has not been let through since.
     synchronized boolean isAwaited(Partition partition, long producerId) {
         return holds.get(new Key(partition.topicPartition(), producerId)) instanceof Hold hold
                 && hold.isCurrent()
@@ -251,8 +254,8 @@ public final class TransactionHolds implements TransactionGate {
         return find(open) instanceof Hold hold && hold.isHanging;
     }
 
-    /// Lets produce requests and markers up to a producer epoch through, because a check has found
-    /// that the coordinator knows the open transaction, so that they belong to it.
+    /// Lets produce requests and markers up to a producer epoch through, because the coordinator
+    /// has turned out to know the open transaction, so they belong to it.
     synchronized void onKnown(OpenTransaction open, int epoch) {
         if (find(open) instanceof Hold hold && epoch > hold.admittedEpoch) {
             hold.admittedEpoch = epoch;
@@ -262,16 +265,16 @@ public final class TransactionHolds implements TransactionGate {
     }
 
     /// Stops delaying the produce requests and markers that probably belong to the open
-    /// transaction, because no check of it can succeed, for example for lack of permissions. Has no
-    /// effect if the transaction is already known to hang.
+    /// transaction, because this broker cannot find out whether it hangs, for example for lack of
+    /// permissions. Has no effect if the transaction is already known to hang.
     synchronized void onUncheckable(OpenTransaction open) {
         if (find(open) instanceof Hold hold && !hold.isHanging) {
             onKnown(open, open.producer().epoch() + ABORT_BUMPS_MAX);
         }
     }
 
-    /// Records that a check of the open transaction has failed. Produce requests and markers that
-    /// probably belong to it then wait at most [#FAILING_MS_MAX].
+    /// Records a failed attempt to find out whether the open transaction hangs. Produce requests
+    /// and markers that probably belong to it then wait at most [#FAILING_MS_MAX].
     synchronized void onFailed(OpenTransaction open) {
         if (find(open) instanceof Hold hold) {
             hold.waitMsMax = FAILING_MS_MAX;
@@ -287,8 +290,8 @@ public final class TransactionHolds implements TransactionGate {
     }
 
     /// Claims the right to write the marker that ends an open transaction. Returns false if the
-    /// transaction has changed since it was checked, or if such a marker is already in flight: a
-    /// second one could end the producer's next transaction.
+    /// leadership or the producer's state in the partition has changed since `open` was read, or if
+    /// such a marker is already in flight: a second one could end the producer's next transaction.
     synchronized boolean startMarking(OpenTransaction open) {
         if (!open.isUnchanged() || !(find(open) instanceof Hold hold) || hold.isMarking) {
             return false;
@@ -306,11 +309,11 @@ public final class TransactionHolds implements TransactionGate {
         }
     }
 
-    /// Records that a requested check of an open transaction has finished, and sets the backoff
-    /// before a delayed produce request or marker may request the next one.
+    /// Records that an attempt to resolve a possibly hanging transaction has finished, and sets the
+    /// backoff before a delayed produce request or marker may request the next one.
     ///
     /// @param needsOperator whether the outcome is unknown although no request failed. The backoff
-    ///   then has no limit, because the next check would probably read the same logs in vain
+    ///   then has no limit, because the next attempt would probably read the same logs in vain
     synchronized void onChecked(OpenTransaction open, boolean needsOperator) {
         if (find(open) instanceof Hold hold) {
             hold.isRequested = false;
