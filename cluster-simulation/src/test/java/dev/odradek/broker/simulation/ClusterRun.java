@@ -6,6 +6,7 @@ import dev.odradek.broker.simulation.cluster.Scenario;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.cluster.Topics;
 import dev.odradek.broker.simulation.cluster.Workload;
+import dev.odradek.broker.simulation.invariant.FailedAssertions;
 import dev.odradek.broker.simulation.invariant.ReplicaContents;
 import dev.odradek.broker.simulation.node.ClusterSetup;
 import dev.odradek.broker.simulation.workload.recovery.RecoveryWorkload;
@@ -75,7 +76,8 @@ public final class ClusterRun {
 
     /// @throws ViolationException if an invariant does not hold
     public void run() {
-        try (cluster) {
+        try (cluster;
+                var assertions = new FailedAssertions()) {
             cluster.start();
             workloads.forEach(Workload::prepare);
             runWithFaults();
@@ -83,6 +85,8 @@ public final class ClusterRun {
             workloads.forEach(Workload::check);
             new ReplicaContents(cluster.durability).check(cluster.state.nodes());
             workloads.forEach(Workload::checkShutdown);
+            // Last, so that a bug is reported by its effect on clients if it has one.
+            assertions.check();
         } finally {
             // Netty's allocators keep memory for each thread until it ends. This thread stands in
             // for those of all nodes, and a long sweep would run out of direct memory.
