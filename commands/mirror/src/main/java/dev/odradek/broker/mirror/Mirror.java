@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 public final class Mirror implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
 
-    /// The pause between two calls of [TopicFollower#follow] grows by [Options#intervalMs] for this
-    /// many mirrors, because each call reads the configs of all topics.
+    /// The pause between two calls of [TopicFollower#follow] grows by [Options#intervalMs] for
+    /// every this many mirrored topics, because each call reads the configs of all topics.
     private static final int TOPICS_PER_INTERVAL = 500;
 
     private static final long AFTER_CREATION_MS = 200;

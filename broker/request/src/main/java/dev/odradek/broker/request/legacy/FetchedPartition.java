@@ -270,7 +270,8 @@ final class FetchedPartition {
         return header.sizeBytes() > conversions.batchBytesMax();
     }
 
-    /// Converts one batch. While the response has no messages, advances the fetch offset past it.
+    /// Converts one batch. While the response has no messages, as after transaction markers, the
+    /// offset from which the broker reads next advances past the batch.
     ///
     /// @return whether the conversion should continue with the next batch
     private boolean add(RecordBatchView batch, DownConverter converter) {

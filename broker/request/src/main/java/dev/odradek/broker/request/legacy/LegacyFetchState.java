@@ -17,7 +17,8 @@ sealed interface LegacyFetchState {
 
     /// Waits for the handler of the current Fetch versions to return batches.
     ///
-    /// @param isLast whether this read repeats an earlier one, and began at or after the deadline
+    /// @param isLast whether this read repeats an earlier one, and began when the maximum wait time
+    ///   of the request had passed
     /// @param hadBatches whether an earlier read of this fetch returned batches
     record Reading(boolean isLast, boolean hadBatches) implements LegacyFetchState {
         Loading loading(int readBytes) {
@@ -60,7 +61,7 @@ sealed interface LegacyFetchState {
     /// Whether a queued fetch keeps its batches from tiered storage, if other readers need their
     /// memory.
     enum ScarceLoans {
-        /// The fetch has no tiered batches whose memory other readers need.
+        /// The fetch needs no permit: it has no tiered batches, or their memory is not scarce.
         NONE,
         /// The fetch keeps its tiered batches, and holds the permit of [FetchAdapter#scarceLoans].
         KEPT,

@@ -115,7 +115,7 @@ public final class RemoteCluster implements AutoCloseable {
         return loop;
     }
 
-    /// The result of the latest [#refresh]; empty before the first.
+    /// The cluster's metadata as of the latest [#refresh]; empty before the first.
     public ClusterView view() {
         return view;
     }

@@ -96,8 +96,8 @@ public final class TopicFollower implements AutoCloseable {
         return Collections.unmodifiableSortedMap(mirrors);
     }
 
-    /// Returns why mirrors differed from their source topics in the latest [#follow], apart from
-    /// records.
+    /// Returns the reasons why the latest [#follow] could not bring mirrors in line with their
+    /// source topics, such as in their partition counts. The copying of records is not included.
     public List<String> obstacles() {
         return lastRound.obstacles.entrySet().stream()
                 .map(each -> "Topic " + each.getKey() + ": " + each.getValue())
@@ -276,7 +276,8 @@ public final class TopicFollower implements AutoCloseable {
         if (!next.equals(mirror)) {
             changes.obstacles.put(name, "Its new size limit is being copied");
         }
-        // Use the copier's catch-up time only if the previous follow() also copied this topic.
+        // Use the time at which the copy was last complete only if the previous follow() also
+        // copied this topic.
         // Otherwise it may still belong to a deleted mirror with the same name.
         long caughtUpMs =
                 proposedConfigs.containsKey(name) ? copier.caughtUpMs(name) : TopicMirror.NEVER;
