@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.RoundTrip;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,9 @@ class ArchiveIT {
             String topics = run(home, tool, "--bootstrap-server", node.bootstrap(), "--list");
 
             assertThat(topics.lines()).contains("first");
+            String commands =
+                    "PATH=$PWD/bin:$PATH\n" + EveryCommand.script(node.bootstrap(), Ports.free());
+            EveryCommand.assertAllRan(run(home, "bash", "-c", commands));
             Archive.Build build = Archive.buildOf(home);
             assertThat(node.process().out())
                     .contains(

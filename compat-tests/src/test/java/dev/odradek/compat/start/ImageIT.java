@@ -112,6 +112,10 @@ class ImageIT {
                             "--create",
                             "--topic=first");
             assertThat(created.getStdout()).isEqualTo("Created topic first.\n");
+            String commands =
+                    "export TMPDIR=/var/lib/kafka/data\n"
+                            + EveryCommand.script("localhost:9092", 19093);
+            EveryCommand.assertAllRan(kafka.execInContainer("bash", "-c", commands).getStdout());
 
             DockerClient engine = kafka.getDockerClient();
             engine.stopContainerCmd(kafka.getContainerId()).withTimeout(STOP_S).exec();

@@ -86,6 +86,7 @@ class PackageIT {
                     machine,
                     "echo hello | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic"
                             + " first");
+            EveryCommand.assertAllRan(run(machine, EveryCommand.script("localhost:9092", 19093)));
             run(machine, "echo '# mine' >>/etc/odradek/server.properties");
 
             run(
