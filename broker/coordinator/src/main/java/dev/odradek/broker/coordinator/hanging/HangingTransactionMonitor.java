@@ -33,7 +33,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -83,6 +82,7 @@ public final class HangingTransactionMonitor {
     private final NodeContext node;
     private final Partitions partitions;
     private final ClusterInquiry inquiry;
+    private final CheckQueue checks;
     private final MarkerAppender markers;
     private final MarkerSender sender;
     private final TransactionHolds holds;
@@ -92,10 +92,6 @@ public final class HangingTransactionMonitor {
     private final long timeoutMsMax;
     private Map<TopicPartition, Stall> stalls = Map.of();
     private boolean isRequestQueued;
-
-    /// Completes when the most recently queued check for hanging transactions has finished. Each
-    /// check waits for the previous one, so that two never end the same transaction.
-    private CompletableFuture<Void> lastCheck = CompletableFuture.allOf();
 
     /// The last stable offset of each partition with a hanging transaction that only an operator
     /// can end.
@@ -121,6 +117,7 @@ public final class HangingTransactionMonitor {
                                 config.get(NodeSettings.REQUEST_TIMEOUT_MS)),
                         queue,
                         statePartitions);
+        this.checks = new CheckQueue(queue, bugs);
         this.markers = markers;
         this.sender = sender;
         this.holds = holds;
@@ -140,7 +137,8 @@ public final class HangingTransactionMonitor {
         if (!holds.requested().isEmpty()) {
             wake.run();
         }
-        scheduleCheck();
+        holds.observeBrokers();
+        checks.repeat(intervalMs, this::checkStalls);
     }
 
     /// Queues a check of the open transactions for which [TransactionHolds] is delaying requests,
@@ -148,13 +146,8 @@ public final class HangingTransactionMonitor {
     private void enqueueRequested() {
         if (!isRequestQueued) {
             isRequestQueued = true;
-            enqueue(this::checkRequested);
+            checks.enqueue(this::checkRequested);
         }
-    }
-
-    private void scheduleCheck() {
-        holds.observeBrokers();
-        inquiry.queue().schedule(intervalMs, () -> enqueue(this::checkStalls));
     }
 
     /// Returns the number of partitions with a hanging transaction that only an operator can end.
@@ -172,16 +165,6 @@ public final class HangingTransactionMonitor {
                 report.add(NodeProblem.of(NodeProblem.Kind.TRANSACTION_HANGING, id, offset));
             }
         });
-    }
-
-    private void enqueue(Supplier<CompletableFuture<Void>> check) {
-        lastCheck =
-                lastCheck
-                        .thenCompose(_ -> check.get())
-                        .exceptionally(bug -> {
-                            bugs.report("checking open transactions", bug);
-                            return null;
-                        });
     }
 
     private CompletableFuture<Void> checkStalls() {
@@ -302,7 +285,7 @@ public final class HangingTransactionMonitor {
     }
 
     private void onChecked(List<OpenTransaction> checked, Resolution.Result result) {
-        scheduleCheck();
+        holds.observeBrokers();
         var unresolved = new LinkedHashMap<>(result.unresolved());
         unresolved.keySet().removeIf(open -> !open.isStillOpen());
         Set<Stall> stuck = stallsOf(unresolved.keySet());
