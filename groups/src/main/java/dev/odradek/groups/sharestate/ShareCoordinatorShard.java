@@ -206,13 +206,10 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                                 || state.startOffset() != before.state().startOffset()));
     }
 
+    /// Ignores the marker, because this log has no transactional records. It can still contain
+    /// markers, since WriteTxnMarkers can name any partition.
     @Override
-    public void replayMarker(long producerId, boolean committed) {
-        Invariant.check(
-                false,
-                "unexpected transaction marker of producer %d in the share state log",
-                producerId);
-    }
+    public void replayMarker(long producerId, boolean committed) {}
 
     @Override
     public void onLoaded(CoordinatorResult result) {

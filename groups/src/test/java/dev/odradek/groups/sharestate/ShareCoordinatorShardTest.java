@@ -36,6 +36,13 @@ class ShareCoordinatorShardTest {
         initialize(0);
     }
 
+    @Test
+    void ignoresTransactionMarkerInItsLog() {
+        scenario.replayMarker();
+
+        assertThat(scenario.state(TOPIC, 0)).isNotNull();
+    }
+
     private void initialize(int partition) {
         initialize(partition, 0, 0);
     }

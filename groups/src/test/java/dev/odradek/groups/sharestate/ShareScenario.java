@@ -101,6 +101,11 @@ final class ShareScenario {
         return shares.state(new SharePartitionKey(GROUP, topicId, partition));
     }
 
+    /// Passes an abort marker to the shard, as if its log contained one.
+    void replayMarker() {
+        shares.replayMarker(1, false);
+    }
+
     boolean hasProgress(Uuid topicId, int partition) {
         return shares.hasProgress(new SharePartitionKey(GROUP, topicId, partition));
     }

@@ -123,6 +123,16 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
+    void ignoresTransactionMarkerInItsLog() {
+        Producer producer = scenario.init();
+        scenario.add(producer, P);
+
+        scenario.replayMarker(producer.id());
+
+        assertThat(scenario.state()).isEqualTo("Ongoing");
+    }
+
+    @Test
     void revertsEpochBumpWhenAppendFails() {
         Producer first = scenario.init();
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);

@@ -124,6 +124,16 @@ final class TransactionScenario implements TransactionCluster {
         settle();
     }
 
+    /// Returns a coordinator that has loaded one record of transactional ID `x`.
+    static TransactionScenario loading(int transactionVersion, TransactionLogValue value) {
+        var record = CoordinatorRecord.of(TransactionMetadata.key("x"), value, 1);
+        return new TransactionScenario(transactionVersion, 0, List.of(record), 0, 1_000_000);
+    }
+
+    void setTransactionVersion(int version) {
+        transactionVersion = (short) version;
+    }
+
     /// Returns a new coordinator that has loaded this scenario's log.
     TransactionScenario failover() {
         return failover(0);
@@ -267,6 +277,11 @@ final class TransactionScenario implements TransactionCluster {
 
     void setClockBack(long ms) {
         startMs -= ms;
+    }
+
+    /// Passes a commit marker to the shard, as if its log contained one.
+    void replayMarker(long producerId) {
+        shard.execute(wallMs(), (transactions, _) -> transactions.replayMarker(producerId, true));
     }
 
     void unload() {
