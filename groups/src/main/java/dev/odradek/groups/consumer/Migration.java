@@ -229,7 +229,31 @@ final class Migration {
         return !members.isEmpty()
                 && members.stream().allMatch(ConsumerMember::usesClassicProtocol)
                 && settings.migrationPolicy().downgrades()
-                && members.size() <= classicMaxSize;
+                && members.size() <= classicMaxSize
+                && canFormClassicGroup(members);
+    }
+
+    /// Returns whether classic members have a protocol in common and distinct instance IDs.
+    /// JoinGroup ensures both, but a group that is loaded from another coordinator's records may
+    /// lack them.
+    private static boolean canFormClassicGroup(List<ConsumerMember> members) {
+        Set<String> common = protocolNames(members.getFirst());
+        var instanceIds = new HashSet<String>();
+        for (ConsumerMember member : members) {
+            common.retainAll(protocolNames(member));
+            if (member.instanceId() instanceof String instanceId && !instanceIds.add(instanceId)) {
+                return false;
+            }
+        }
+        return !common.isEmpty();
+    }
+
+    private static Set<String> protocolNames(ConsumerMember member) {
+        var names = new HashSet<String>();
+        if (member.profile().classic() instanceof ClassicMemberMetadata metadata) {
+            metadata.supportedProtocols().forEach(protocol -> names.add(protocol.name()));
+        }
+        return names;
     }
 
     /// Replaces a consumer group with a classic group.

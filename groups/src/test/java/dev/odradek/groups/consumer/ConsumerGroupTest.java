@@ -9,6 +9,7 @@ import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageWriter;
+import dev.odradek.wire.coordinator.ConsumerGroupMemberMetadataValue;
 import dev.odradek.wire.coordinator.ConsumerProtocolAssignment;
 import dev.odradek.wire.coordinator.ConsumerProtocolSubscription;
 import dev.odradek.wire.coordinator.GroupMetadataKey;
@@ -25,6 +26,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -383,6 +385,30 @@ class ConsumerGroupTest {
         assertThat(first.memberId()).isNotEmpty();
         assertThat(ErrorCode.of(second.errorCode()))
                 .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"other, two", "range, one"})
+    void keepsLoadedGroupWhoseMembersCannotFormAClassicGroup(String protocol, String instanceId) {
+        send(joinRequest("m")).get();
+        scenario.join(classic("", "one"), 9).get();
+        scenario.join(classic("", "two"), 9).get();
+        for (CoordinatorRecord record : scenario.log()) {
+            if (record.value() instanceof ConsumerGroupMemberMetadataValue member
+                    && "two".equals(member.instanceId())) {
+                member.instanceId(instanceId);
+                Objects.requireNonNull(member.classicMemberMetadata())
+                        .supportedProtocols()
+                        .getFirst()
+                        .name(protocol);
+            }
+        }
+        GroupScenario loaded = scenario.failover();
+
+        var left = loaded.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joinRequest("m").memberEpoch(-1));
+
+        assertThat(left.get().errorCode()).isZero();
+        assertThat(loaded.list(List.of(), List.of("consumer"))).hasSize(1);
     }
 
     @Test
