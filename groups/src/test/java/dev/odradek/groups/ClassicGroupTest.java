@@ -9,11 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.consumer.MigrationPolicy;
+import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.coordinator.GroupMetadataKey;
+import dev.odradek.wire.coordinator.GroupMetadataValue;
+import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.JoinGroupRequest;
 import dev.odradek.wire.message.JoinGroupResponse;
+import dev.odradek.wire.message.SyncGroupRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ClassicGroupTest {
     private final GroupScenario scenario = GroupScenario.withTopic();
@@ -357,6 +363,74 @@ class ClassicGroupTest {
         assertThat(rejoined.get().generationId()).isEqualTo(2);
         assertThat(rejoined.get().protocolName()).isEqualTo("y");
         assertThat(rejoined.get().members()).hasSize(3);
+    }
+
+    @Test
+    void failedReplacementKeepsTheProtocolsThatANewMemberReliesOn() {
+        var first = scenario.joinStatic("", "one", "range");
+        scenario.advance(INITIAL_DELAY_MS);
+        String memberId = first.get().memberId();
+        scenario.sync(memberId, 1).get();
+        scenario.setAutoAppend(false);
+        var replaced = scenario.joinStatic("", "one", "range", "y");
+        scenario.joinStatic("", "two", "y");
+        scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
+        scenario.setAutoAppend(true);
+        scenario.failAppends(null);
+
+        assertThat(replaced.failure()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        var sync = new SyncGroupRequest().groupId("g").memberId(memberId).generationId(2);
+        assertThat(scenario.send(Apis.SYNC_GROUP, 5, sync).get().protocolName()).isEqualTo("y");
+    }
+
+    @Test
+    void joinFailsWithTheOffsetCommitThatCreatedItsGroup() {
+        scenario.setAutoAppend(false);
+        scenario.commit(GroupScenario.commitRequest("", -1, 1, null), 8);
+        var joined = scenario.joinStatic("", "one");
+
+        scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
+        scenario.setAutoAppend(true);
+
+        assertThat(joined.failure()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void waitsForAbsentStaticMemberWithoutRebalanceTimeout() {
+        scenario.join(joinRequest("", "one").rebalanceTimeoutMs(0), 9);
+        scenario.advance(INITIAL_DELAY_MS);
+
+        scenario.advance(SESSION_MS);
+
+        assertThat(scenario.describe().groupState()).isEqualTo("Empty");
+    }
+
+    @Test
+    void loadsGroupThatListsAnInstanceTwice() {
+        var value =
+                new GroupMetadataValue()
+                        .protocolType("consumer")
+                        .protocol("range")
+                        .leader("old")
+                        .generation(1);
+        for (String memberId : List.of("old", "new")) {
+            value.members()
+                    .add(
+                            new GroupMetadataValue.MemberMetadata()
+                                    .memberId(memberId)
+                                    .groupInstanceId("one")
+                                    .sessionTimeout(SESSION_MS));
+        }
+        var record = CoordinatorRecord.of(new GroupMetadataKey().group("g"), value, 3);
+
+        var loaded = new GroupScenario(Integer.MAX_VALUE, List.of(record));
+
+        assertThat(loaded.heartbeat("old", "one", 1)).isEqualTo(ErrorCode.FENCED_INSTANCE_ID);
+        loaded.advance(SESSION_MS / 2);
+        assertThat(loaded.heartbeat("new", "one", 1)).isEqualTo(ErrorCode.NONE);
+        loaded.advance(SESSION_MS / 2);
+        assertThat(loaded.heartbeat("new", "one", 1)).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
     }
 
     @Test

@@ -150,6 +150,7 @@ public final class GroupScenario {
     private List<CreatableTopic> missingTopics = List.of();
     private int memberCount;
     private boolean autoCommit = true;
+    private boolean autoAppend = true;
     private @Nullable ErrorCode appendError;
 
     public GroupScenario() {
@@ -336,6 +337,13 @@ public final class GroupScenario {
             shard.committed(nowMs(), endOffset());
             flush();
         }
+    }
+
+    /// Sets whether records are appended. While false, they stay pending, so the records of several
+    /// operations are then appended or rejected together.
+    public void setAutoAppend(boolean value) {
+        autoAppend = value;
+        flush();
     }
 
     /// Makes all further appends fail with `error`, or succeed again if it is null.
@@ -621,7 +629,7 @@ public final class GroupScenario {
     }
 
     private void flush() {
-        while (!shard.pending().isEmpty()) {
+        while (autoAppend && !shard.pending().isEmpty()) {
             if (appendError != null) {
                 shard.appendFailed(nowMs(), appendError);
                 continue;

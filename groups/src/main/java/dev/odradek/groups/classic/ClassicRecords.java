@@ -4,8 +4,10 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.wire.coordinator.GroupMetadataKey;
 import dev.odradek.wire.coordinator.GroupMetadataValue;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Converts between classic groups and records of `__consumer_offsets`.
 ///
@@ -71,11 +73,16 @@ public final class ClassicRecords {
                 value.leader(),
                 !value.members().isEmpty());
         String protocolName = value.protocol() == null ? "" : value.protocol();
+        // If the record lists an instance ID twice, the last member keeps it. The others are
+        // fenced, and their partitions are reassigned when their sessions expire.
+        var holders = new HashMap<@Nullable String, String>();
+        value.members().forEach(stored -> holders.put(stored.groupInstanceId(), stored.memberId()));
         for (var stored : value.members()) {
+            boolean isHolder = stored.memberId().equals(holders.get(stored.groupInstanceId()));
             var identity =
                     new ClassicMember.Identity(
                             stored.memberId(),
-                            stored.groupInstanceId(),
+                            isHolder ? stored.groupInstanceId() : null,
                             stored.clientId(),
                             stored.clientHost());
             int rebalanceTimeoutMs =

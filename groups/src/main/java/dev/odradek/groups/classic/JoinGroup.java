@@ -205,6 +205,13 @@ public final class JoinGroup {
             group.newMemberAdded(true);
         }
         group.add(member, request.protocolType(), join.future());
+        // An offset commit may have just created the group, which is removed if that write fails.
+        join.result()
+                .whenCommitted((error, next) -> {
+                    if (!group.equals(directory.get(group.groupId()))) {
+                        failMembersIfNotCommitted(group, error, next);
+                    }
+                });
         ClassicSessions.extend(
                 group, memberId, ClassicGroupSettings.NEW_MEMBER_JOIN_TIMEOUT_MS, join.result());
         rebalances.advance(group, join.result());
@@ -279,7 +286,11 @@ public final class JoinGroup {
                             group.awaitJoin(member, null);
                             join.future().fail(error);
                         }
-                        group.update(member, optionsBefore, member.join());
+                        // Once a rebalance has started, other members may have only the new
+                        // protocols in common with this one.
+                        if (group.isIn(GroupState.STABLE)) {
+                            group.update(member, optionsBefore, member.join());
+                        }
                         if (!member.awaitsJoin() && member.sync() == null) {
                             ClassicSessions.cancel(group, member.memberId(), next);
                             ClassicSessions.extend(group, group.replace(member, oldMemberId), next);
@@ -317,7 +328,8 @@ public final class JoinGroup {
                 result);
     }
 
-    /// Fails the pending joins and ends the sessions of a group whose record could not be written.
+    /// Fails the pending requests and ends the sessions of a group whose record could not be
+    /// written.
     static void failMembersIfNotCommitted(
             ClassicGroup group, ErrorCode error, CoordinatorResult next) {
         if (error == ErrorCode.NONE) {
@@ -328,6 +340,11 @@ public final class JoinGroup {
             if (join != null) {
                 group.awaitJoin(member, null);
                 join.fail(error);
+            }
+            ResponseFuture<SyncGroupResponse> sync = member.sync();
+            if (sync != null) {
+                member.sync(null);
+                sync.fail(error);
             }
             ClassicSessions.cancel(group, member.memberId(), next);
         }

@@ -13,6 +13,11 @@ import java.util.Map;
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager, the classic group methods.
 final class Rebalances {
+    /// The shortest time by which a join phase is extended if no member has rejoined. Clients
+    /// choose the rebalance timeout, and 0 would keep the shard's thread busy until their sessions
+    /// expire.
+    private static final int JOIN_RECHECK_MS_MIN = 100;
+
     private final ClassicGroupSettings settings;
 
     Rebalances(ClassicGroupSettings settings) {
@@ -97,7 +102,9 @@ final class Rebalances {
         }
         if (!group.electJoinedLeader() && group.size() > 0) {
             // No member has rejoined. Wait for the sessions to expire.
-            result.schedule(new ClassicTimer.Join(group.groupId()), group.rebalanceTimeoutMs());
+            result.schedule(
+                    new ClassicTimer.Join(group.groupId()),
+                    Math.max(group.rebalanceTimeoutMs(), JOIN_RECHECK_MS_MIN));
             return;
         }
         group.beginGeneration(result.nowMs());
