@@ -13,4 +13,9 @@ class GroupScheduleFuzzTest {
     void invariantsHoldUnderRandomSchedules() {
         Seeds.forEach(150, seed -> new GroupSchedule(new Random(seed)).run(400));
     }
+
+    @Test
+    void oddRequestsFailNoAssertion() {
+        Seeds.forEach(500, seed -> new OddRequestSchedule(new Random(seed)).run(300));
+    }
 }
