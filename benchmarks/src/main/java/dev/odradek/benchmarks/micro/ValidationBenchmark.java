@@ -1,5 +1,6 @@
 package dev.odradek.benchmarks.micro;
 
+import dev.odradek.benchmarks.load.DefaultRules;
 import dev.odradek.wire.record.BatchValidator;
 import dev.odradek.wire.record.ValidationOutcome;
 import dev.odradek.wire.record.ValidationRules;
@@ -58,8 +59,8 @@ public class ValidationBenchmark extends PartBenchmark {
         nowMs = System.currentTimeMillis();
         batch = PooledByteBufAllocator.DEFAULT.directBuffer(bytes.length).writeBytes(bytes);
         validator = new BatchValidator(PooledByteBufAllocator.DEFAULT);
-        strict = ValidationRules.standard(BATCH_BYTES_MAX);
-        headerOnly = strict.withRecordsChecked(false);
+        strict = DefaultRules.of(BATCH_BYTES_MAX, true);
+        headerOnly = DefaultRules.of(BATCH_BYTES_MAX, false);
         kafkaBatch = ByteBuffer.wrap(bytes.clone());
         kafkaSource = CompressionType.forName(compression);
         kafkaTarget = Compression.of(kafkaSource).build();

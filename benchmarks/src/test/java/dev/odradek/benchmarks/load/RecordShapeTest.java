@@ -6,7 +6,6 @@ import dev.odradek.benchmarks.load.RecordShape.Values;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.BatchValidator;
 import dev.odradek.wire.record.ValidationOutcome;
-import dev.odradek.wire.record.ValidationRules;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,9 +23,7 @@ class RecordShapeTest {
         var outcome =
                 new BatchValidator(UnpooledByteBufAllocator.DEFAULT)
                         .validate(
-                                batch,
-                                ValidationRules.standard(1 << 20),
-                                System.currentTimeMillis());
+                                batch, DefaultRules.of(1 << 20, true), System.currentTimeMillis());
 
         assertThat(outcome).isInstanceOf(ValidationOutcome.Accepted.class);
         assertThat(((ValidationOutcome.Accepted) outcome).recordCount()).isEqualTo(RECORDS);

@@ -53,22 +53,6 @@ public final class Varints {
         throw new AssertionError("unreachable: the tenth byte ends the number or is rejected");
     }
 
-    /// Reads a zigzag-encoded 32-bit number.
-    ///
-    /// @throws MalformedMessageException as [#readUnsignedInt] does
-    public static int readInt(ByteBuf buffer) {
-        int raw = readUnsignedInt(buffer);
-        return (raw >>> 1) ^ -(raw & 1);
-    }
-
-    /// Reads a zigzag-encoded 64-bit number.
-    ///
-    /// @throws MalformedMessageException as [#readUnsignedLong] does
-    public static long readLong(ByteBuf buffer) {
-        long raw = readUnsignedLong(buffer);
-        return (raw >>> 1) ^ -(raw & 1);
-    }
-
     /// Appends the bits of `value` as an unsigned number.
     public static void writeUnsignedInt(ByteBuf buffer, int value) {
         int rest = value;

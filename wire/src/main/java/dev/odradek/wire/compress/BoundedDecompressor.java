@@ -1,7 +1,6 @@
 package dev.odradek.wire.compress;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import org.xerial.snappy.SnappyError;
 
@@ -118,31 +117,5 @@ public final class BoundedDecompressor implements AutoCloseable {
     @Override
     public void close() {
         decoder.close();
-    }
-
-    /// Decompresses a whole stream at once.
-    ///
-    /// @return a new buffer from `allocator`, owned by the caller
-    /// @throws MalformedCompressionException if the input is malformed
-    /// @throws DecompressionLimitException if the output exceeds the limit
-    public static ByteBuf decompress(
-            Compression compression,
-            ByteBuf source,
-            int at,
-            int lengthBytes,
-            long outputBytesMax,
-            ByteBufAllocator allocator) {
-        ByteBuf target = allocator.buffer(Math.min(CHUNK_BYTES, Math.max(256, lengthBytes)));
-        boolean done = false;
-        try (BoundedDecompressor stream =
-                open(compression, source, at, lengthBytes, outputBytesMax)) {
-            stream.drainTo(target);
-            done = true;
-            return target;
-        } finally {
-            if (!done) {
-                target.release();
-            }
-        }
     }
 }

@@ -2,7 +2,6 @@ package dev.odradek.wire.compress;
 
 /// Signals that compressed data expands beyond the reader's limit.
 public final class DecompressionLimitException extends RuntimeException {
-    private final long outputBytesMax;
 
     public DecompressionLimitException(Compression compression, long outputBytesMax) {
         super(
@@ -10,10 +9,5 @@ public final class DecompressionLimitException extends RuntimeException {
                         + " data decompresses to more than "
                         + outputBytesMax
                         + " bytes");
-        this.outputBytesMax = outputBytesMax;
-    }
-
-    public long outputBytesMax() {
-        return outputBytesMax;
     }
 }

@@ -18,11 +18,11 @@ public final class MalformedCompressionException extends RuntimeException {
         initCause(cause);
     }
 
-    public Compression compression() {
+    Compression compression() {
         return compression;
     }
 
-    public long position() {
+    long position() {
         return position;
     }
 }

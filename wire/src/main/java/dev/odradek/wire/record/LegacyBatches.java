@@ -59,14 +59,6 @@ public final class LegacyBatches {
         return innerRecords(batch, decompressedBytesMax, recordBytesMax);
     }
 
-    /// Returns the offset of the first record, decompressing the batch if necessary. Throws the
-    /// same exceptions as [#records].
-    public static long firstOffset(RecordBatchView batch, long decompressedBytesMax) {
-        return batch.isCompressed()
-                ? records(batch, decompressedBytesMax).getFirst().offset()
-                : batch.lastOffset();
-    }
-
     /// Writes the records of a batch as one batch of magic 2, with the same offsets, timestamps,
     /// timestamp type and compression. Records of magic 0 still have no timestamp. Throws the same
     /// exceptions as [#records].

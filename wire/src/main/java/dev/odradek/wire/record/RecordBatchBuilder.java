@@ -268,11 +268,6 @@ public final class RecordBatchBuilder implements AutoCloseable {
         return baseOffset + lastOffsetDelta + 1;
     }
 
-    /// The largest timestamp so far; -1 while the batch is empty.
-    public long maxTimestamp() {
-        return maxTimestamp;
-    }
-
     /// The size of the batch if it were finished now, before any compression.
     public int estimatedSizeBytes() {
         return HEADER_BYTES + records.writerIndex() - recordsAt;

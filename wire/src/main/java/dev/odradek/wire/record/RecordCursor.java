@@ -66,7 +66,6 @@ public final class RecordCursor implements AutoCloseable {
     private int index;
 
     private int sizeBytes;
-    private byte attributes;
     private long timestampDelta;
     private int offsetDelta;
     private int keyAt;
@@ -225,7 +224,7 @@ public final class RecordCursor implements AutoCloseable {
         if (at == endAt) {
             throw malformed("invalid record length 0");
         }
-        attributes = from.get(at++);
+        at++; // Skips the unused attributes byte.
         timestampDelta = 0;
         for (int shift = 0, b = -1; b < 0; shift += 7) {
             if (at == endAt || shift == 7 * Varints.LONG_BYTES_MAX) {
@@ -313,7 +312,7 @@ public final class RecordCursor implements AutoCloseable {
     /// Parses a record that is only partly in the window and ends at `endAt`, measured like
     /// [#position()].
     private void parseAcross(long endAt) {
-        attributes = nextByte();
+        nextByte(); // Skips the unused attributes byte.
         timestampDelta = varlong();
         offsetDelta = varint();
         bodyAt = next;
@@ -389,11 +388,6 @@ public final class RecordCursor implements AutoCloseable {
     /// The record's stored timestamp, relative to the batch's base timestamp.
     public long timestampDelta() {
         return timestampDelta;
-    }
-
-    /// The record's attribute byte, which is unused and normally 0.
-    public byte attributes() {
-        return attributes;
     }
 
     /// The size of the current record, excluding its length field.

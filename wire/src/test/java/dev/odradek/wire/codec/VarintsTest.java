@@ -43,12 +43,12 @@ class VarintsTest {
             byte[] signed = kafka(b -> ByteUtils.writeVarint(value, b));
             assertThat(written(b -> Varints.writeInt(b, value))).isEqualTo(signed);
             assertThat(Varints.sizeOfInt(value)).isEqualTo(signed.length);
-            assertThat(Varints.readInt(Unpooled.wrappedBuffer(signed))).isEqualTo(value);
+            assertThat(readInt(Unpooled.wrappedBuffer(signed))).isEqualTo(value);
 
             byte[] longs = kafka(b -> ByteUtils.writeVarlong(number, b));
             assertThat(written(b -> Varints.writeLong(b, number))).isEqualTo(longs);
             assertThat(Varints.sizeOfLong(number)).isEqualTo(longs.length);
-            assertThat(Varints.readLong(Unpooled.wrappedBuffer(longs))).isEqualTo(number);
+            assertThat(readLong(Unpooled.wrappedBuffer(longs))).isEqualTo(number);
         }
     }
 
@@ -66,7 +66,19 @@ class VarintsTest {
                     {-1}
                 }) {
             assertThatExceptionOfType(MalformedMessageException.class)
-                    .isThrownBy(() -> Varints.readLong(Unpooled.wrappedBuffer(bytes)));
+                    .isThrownBy(() -> readLong(Unpooled.wrappedBuffer(bytes)));
         }
+    }
+
+    /// Reads a zigzag-encoded 32-bit number.
+    private static int readInt(ByteBuf buffer) {
+        int raw = Varints.readUnsignedInt(buffer);
+        return (raw >>> 1) ^ -(raw & 1);
+    }
+
+    /// Reads a zigzag-encoded 64-bit number.
+    private static long readLong(ByteBuf buffer) {
+        long raw = Varints.readUnsignedLong(buffer);
+        return (raw >>> 1) ^ -(raw & 1);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -175,7 +176,7 @@ class CodecTest {
                 target.getBytes(1, again);
                 for (ByteBuf compressed : List.of(heap(again), direct(again), composite(again))) {
                     ByteBuf plain =
-                            BoundedDecompressor.decompress(
+                            decompress(
                                     codec.compression(),
                                     compressed,
                                     3,
@@ -300,7 +301,7 @@ class CodecTest {
 
     private static byte[] decompress(Compression compression, ByteBuf compressed) {
         ByteBuf plain =
-                BoundedDecompressor.decompress(
+                decompress(
                         compression,
                         compressed,
                         0,
@@ -340,5 +341,24 @@ class CodecTest {
             case LZ4 -> new Lz4Compression.Builder().level(codec.level()).build();
             case ZSTD -> new ZstdCompression.Builder().level(codec.level()).build();
         };
+    }
+
+    /// Decompresses a whole stream into a new buffer, which the caller must release.
+    private static ByteBuf decompress(
+            Compression compression,
+            ByteBuf source,
+            int at,
+            int lengthBytes,
+            long outputBytesMax,
+            ByteBufAllocator allocator) {
+        ByteBuf target = allocator.buffer();
+        try (var stream =
+                BoundedDecompressor.open(compression, source, at, lengthBytes, outputBytesMax)) {
+            stream.drainTo(target);
+            return target;
+        } catch (RuntimeException e) {
+            target.release();
+            throw e;
+        }
     }
 }

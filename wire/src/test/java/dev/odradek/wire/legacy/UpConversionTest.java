@@ -1,5 +1,9 @@
 package dev.odradek.wire.legacy;
 
+import static dev.odradek.wire.record.TestRules.withDecompressedBytesMax;
+import static dev.odradek.wire.record.TestRules.withRecordBytesMax;
+import static dev.odradek.wire.record.TestRules.withTargetCodec;
+import static dev.odradek.wire.record.TestRules.withTimestampBounds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +14,7 @@ import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchValidator;
 import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.TestRules;
 import dev.odradek.wire.record.ValidationOutcome;
 import dev.odradek.wire.record.ValidationRules;
 import io.netty.buffer.ByteBuf;
@@ -36,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class UpConversionTest {
     private static final int MIB = 1 << 20;
     private static final ValidationRules RULES =
-            ValidationRules.standard(4 * MIB).withTimestampBounds(Long.MAX_VALUE, Long.MAX_VALUE);
+            withTimestampBounds(TestRules.standard(4 * MIB), Long.MAX_VALUE, Long.MAX_VALUE);
 
     private final SplittableRandom random = new SplittableRandom(83);
 
@@ -58,7 +63,7 @@ class UpConversionTest {
     void compressesPlainMessagesWithCodecOfTopic(Compression type) {
         ByteBuf set = set(1, Compression.NONE, draw(1 << 17));
 
-        ByteBuf batch = convert(set, RULES.withTargetCodec(new Codec(type, type.levelMin())));
+        ByteBuf batch = convert(set, withTargetCodec(RULES, new Codec(type, type.levelMin())));
 
         assertThat(read(batch)).isEqualTo(read(set));
         assertThat(new RecordBatchView().wrap(batch, 0).compression()).isEqualTo(type);
@@ -125,8 +130,8 @@ class UpConversionTest {
     void appliesDecompressionLimits() {
         ByteBuf set = set(1, Compression.GZIP, new SimpleRecord(new byte[MIB]));
 
-        assertRejected(set, RULES.withDecompressedBytesMax(MIB), ErrorCode.MESSAGE_TOO_LARGE);
-        assertRejected(set, RULES.withRecordBytesMax(MIB), ErrorCode.INVALID_RECORD);
+        assertRejected(set, withDecompressedBytesMax(RULES, MIB), ErrorCode.MESSAGE_TOO_LARGE);
+        assertRejected(set, withRecordBytesMax(RULES, MIB), ErrorCode.INVALID_RECORD);
     }
 
     @Test
@@ -135,7 +140,7 @@ class UpConversionTest {
         ByteBuf set = set(0, Compression.NONE, records.toArray(SimpleRecord[]::new));
 
         ByteBuf written =
-                assertRejected(set, ValidationRules.standard(1_000), ErrorCode.MESSAGE_TOO_LARGE);
+                assertRejected(set, TestRules.standard(1_000), ErrorCode.MESSAGE_TOO_LARGE);
 
         assertThat(written.writerIndex()).isLessThan(1_200);
     }

@@ -1,5 +1,6 @@
 package dev.odradek.wire.record;
 
+import static dev.odradek.wire.record.TestRules.withDecompressedBytesMax;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.wire.ErrorCode;
@@ -32,7 +33,7 @@ class BatchValidatorFuzzTest {
             RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     private final BatchValidator validator = new BatchValidator(UnpooledByteBufAllocator.DEFAULT);
     private final ValidationRules rules =
-            ValidationRules.standard(100_000).withDecompressedBytesMax(1 << 20);
+            withDecompressedBytesMax(TestRules.standard(100_000), 1 << 20);
 
     @Test
     void corruptBatchesGetKafkaErrorOrMoreSpecificOne() {

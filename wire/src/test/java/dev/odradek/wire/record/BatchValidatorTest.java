@@ -1,5 +1,13 @@
 package dev.odradek.wire.record;
 
+import static dev.odradek.wire.record.TestRules.withCompacted;
+import static dev.odradek.wire.record.TestRules.withDecompressedBytesMax;
+import static dev.odradek.wire.record.TestRules.withRecordBytesMax;
+import static dev.odradek.wire.record.TestRules.withRecordsChecked;
+import static dev.odradek.wire.record.TestRules.withTargetCodec;
+import static dev.odradek.wire.record.TestRules.withTimestampBounds;
+import static dev.odradek.wire.record.TestRules.withTimestampType;
+import static dev.odradek.wire.record.TestRules.withZstdAllowed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.wire.ErrorCode;
@@ -24,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests which batches a producer may send, and compares each result with Apache Kafka's.
 class BatchValidatorTest {
-    private static final ValidationRules RULES = ValidationRules.standard(1_048_588);
+    private static final ValidationRules RULES = TestRules.standard(1_048_588);
     private static final int SAME = Integer.MIN_VALUE;
 
     private final long nowMs = System.currentTimeMillis();
@@ -174,7 +182,7 @@ class BatchValidatorTest {
 
     @Test
     void zstdInOldProduceRequestIsUnsupported() {
-        ValidationRules old = RULES.withZstdAllowed(false);
+        ValidationRules old = withZstdAllowed(RULES, false);
         assertThat(rejected(batch(Compression.ZSTD), old))
                 .isEqualTo(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
         assertThat(accepted(batch(Compression.LZ4), old)).isNotNull();
@@ -205,9 +213,9 @@ class BatchValidatorTest {
     @Test
     void rejectsBatchAboveMaxMessageBytes() {
         ByteBuf batch = batch(Compression.NONE);
-        ValidationRules tight = ValidationRules.standard(batch.readableBytes() - 1);
+        ValidationRules tight = TestRules.standard(batch.readableBytes() - 1);
         expect(ErrorCode.MESSAGE_TOO_LARGE, batch, SAME, tight);
-        accepted(batch, ValidationRules.standard(batch.readableBytes()));
+        accepted(batch, TestRules.standard(batch.readableBytes()));
     }
 
     @Test
@@ -241,7 +249,7 @@ class BatchValidatorTest {
 
     @Test
     void writesLogAppendTimeToHeader() {
-        ValidationRules rules = RULES.withTimestampType(TimestampType.LOG_APPEND_TIME);
+        ValidationRules rules = withTimestampType(RULES, TimestampType.LOG_APPEND_TIME);
         for (Compression compression : Compression.values()) {
             ByteBuf batch = batch(compression);
 
@@ -283,7 +291,7 @@ class BatchValidatorTest {
         Rejected rejected =
                 (Rejected)
                         validator.validate(
-                                batch, RULES.withTimestampBounds(tenYears / 2, 1000), nowMs);
+                                batch, withTimestampBounds(RULES, tenYears / 2, 1000), nowMs);
 
         assertThat(rejected.error()).isEqualTo(ErrorCode.INVALID_TIMESTAMP);
         assertThat(rejected.recordErrors())
@@ -296,7 +304,7 @@ class BatchValidatorTest {
     @Test
     void recordWithoutKeyInCompactedTopicIsInvalid() {
         ByteBuf batch = batch(Compression.GZIP);
-        ValidationRules compacted = RULES.withCompacted(true);
+        ValidationRules compacted = withCompacted(RULES, true);
         expect(ErrorCode.INVALID_RECORD, batch, SAME, compacted);
         Rejected rejected = (Rejected) validator.validate(batch, compacted, nowMs);
         assertThat(rejected.recordErrors())
@@ -375,7 +383,7 @@ class BatchValidatorTest {
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void rejectsDecompressionBombAsTooLarge(Compression compression) {
-        ValidationRules rules = RULES.withDecompressedBytesMax(8 << 20);
+        ValidationRules rules = withDecompressedBytesMax(RULES, 8 << 20);
         ByteBuf record = Unpooled.buffer();
         int valueSize = 9 << 20;
         Varints.writeInt(record, 1 + 1 + 1 + 1 + 5 + valueSize + 1);
@@ -389,8 +397,8 @@ class BatchValidatorTest {
         assertThat(
                         rejected(
                                 batch,
-                                ValidationRules.standard(1 << 20)
-                                        .withDecompressedBytesMax(rules.decompressedBytesMax())))
+                                withDecompressedBytesMax(
+                                        TestRules.standard(1 << 20), rules.decompressedBytesMax())))
                 .isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
     }
 
@@ -399,12 +407,12 @@ class BatchValidatorTest {
         // The largest record has a 100-byte value, a 1-byte key and 7 bytes of overhead.
         for (Compression compression : Compression.values()) {
             for (boolean checked : new boolean[] {true, false}) {
-                ValidationRules rules = RULES.withRecordsChecked(checked);
-                accepted(batch(compression), rules.withRecordBytesMax(108));
+                ValidationRules rules = withRecordsChecked(RULES, checked);
+                accepted(batch(compression), withRecordBytesMax(rules, 108));
                 if (compression == Compression.NONE) {
-                    accepted(batch(compression), rules.withRecordBytesMax(1));
+                    accepted(batch(compression), withRecordBytesMax(rules, 1));
                 } else {
-                    assertThat(rejected(batch(compression), rules.withRecordBytesMax(107)))
+                    assertThat(rejected(batch(compression), withRecordBytesMax(rules, 107)))
                             .isEqualTo(ErrorCode.INVALID_RECORD);
                 }
             }
@@ -428,9 +436,10 @@ class BatchValidatorTest {
                     Accepted accepted =
                             accepted(
                                     batch,
-                                    RULES.withTargetCodec(Codec.of(target))
-                                            .withTimestampType(type)
-                                            .withRecordsChecked(source != Compression.GZIP));
+                                    withRecordsChecked(
+                                            withTimestampType(
+                                                    withTargetCodec(RULES, Codec.of(target)), type),
+                                            source != Compression.GZIP));
 
                     RecordBatchView view = new RecordBatchView().wrap(accepted.records(), 0);
                     assertThat(accepted.rebuilt()).isEqualTo(source != target);
@@ -463,13 +472,13 @@ class BatchValidatorTest {
         updateCrc(batch);
 
         assertThat(rejected(batch.copy(), RULES)).isEqualTo(ErrorCode.INVALID_RECORD);
-        assertThat(accepted(batch, RULES.withRecordsChecked(false)).maxTimestamp())
+        assertThat(accepted(batch, withRecordsChecked(RULES, false)).maxTimestamp())
                 .isEqualTo(nowMs + 5);
     }
 
     @Test
     void headerOnlyValidationRejectsInvalidHeader() {
-        ValidationRules headersOnly = RULES.withRecordsChecked(false);
+        ValidationRules headersOnly = withRecordsChecked(RULES, false);
 
         assertThat(rejected(raw(b -> b.setInt(BatchLayout.CRC_AT, 7)), headersOnly))
                 .isEqualTo(ErrorCode.CORRUPT_MESSAGE);
@@ -484,13 +493,13 @@ class BatchValidatorTest {
 
     @Test
     void headerOnlyValidationReadsRecordsWhenNeeded() {
-        ValidationRules headersOnly = RULES.withRecordsChecked(false);
+        ValidationRules headersOnly = withRecordsChecked(RULES, false);
         ByteBuf withoutMaximum =
                 patched(b -> b.setLong(BatchLayout.MAX_TIMESTAMP_AT, BatchLayout.NO_TIMESTAMP));
 
         assertThat(accepted(withoutMaximum, headersOnly).maxTimestamp()).isEqualTo(nowMs + 5);
-        assertThat(rejected(batch(Compression.LZ4), headersOnly.withCompacted(true)))
-                .isEqualTo(rejected(batch(Compression.LZ4), RULES.withCompacted(true)))
+        assertThat(rejected(batch(Compression.LZ4), withCompacted(headersOnly, true)))
+                .isEqualTo(rejected(batch(Compression.LZ4), withCompacted(RULES, true)))
                 .isEqualTo(ErrorCode.INVALID_RECORD);
     }
 

@@ -59,8 +59,7 @@ class LegacyBatchesTest {
         while (scanner.next()) {
             assertThat(scanner.batch().isCrcValid()).as(context).isTrue();
             List<LegacyRecord> records = LegacyBatches.records(scanner.batch(), LIMIT);
-            assertThat(LegacyBatches.firstOffset(scanner.batch(), LIMIT))
-                    .isEqualTo(records.getFirst().offset());
+
             ours.addAll(records);
             LegacyBatches.upConvert(scanner.batch(), LIMIT, converted);
         }
