@@ -22,14 +22,6 @@ public record LogEnvironment(
         ProducerSettings producers,
         Timer flushes,
         Predicate<String> loadsAsTiered) {
-    public LogEnvironment(
-            Clock clock,
-            HandleCache handles,
-            LogScheduler scheduler,
-            RandomGenerator random,
-            ProducerSettings producers) {
-        this(clock, handles, scheduler, random, producers, new Timer(clock), _ -> false);
-    }
 
     /// Returns a copy that uses the given scheduler.
     public LogEnvironment with(LogScheduler workers) {

@@ -10,16 +10,9 @@ import org.jspecify.annotations.Nullable;
 public final class LogFailureException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final transient Path directory;
-
+    /// @param directory the partition directory or log directory that failed
     public LogFailureException(Path directory, String detail, @Nullable Throwable cause) {
         super(directory + ": " + detail, cause);
-        this.directory = directory;
-    }
-
-    /// Returns the partition directory or log directory that failed.
-    public Path directory() {
-        return directory;
     }
 
     /// Returns the known damage at the offset of a failed read, or null if it had another cause.

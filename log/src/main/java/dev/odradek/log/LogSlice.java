@@ -96,11 +96,6 @@ public final class LogSlice implements LogRead, FileRecords {
         return abortedTransactions;
     }
 
-    /// Whether the slice is empty only because the first batch exceeds the requested size.
-    public boolean firstBatchTooLarge() {
-        return isEmpty() && availableBytes > 0;
-    }
-
     /// Returns the bytes that exist from the requested batch up to the bound of the read, whether
     /// or not they fit. Returns [#BACKLOG_BYTES] if a new segment or damage lies between them, or
     /// if the read had no room at all; appends cannot add to such a read.

@@ -3,6 +3,7 @@ package dev.odradek.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.HandleCache;
+import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
@@ -71,7 +72,14 @@ class DirectoryIoTest {
         var disk = new SimDisk(random, clock, MetadataOrder.JOURNALLED);
         var handles = new HandleCache(disk.mount(), 20);
         var environment =
-                new LogEnvironment(clock, handles, timers, random, ProducerSettings.defaults());
+                new LogEnvironment(
+                        clock,
+                        handles,
+                        timers,
+                        random,
+                        ProducerSettings.defaults(),
+                        new Timer(clock),
+                        _ -> false);
         var threads = new DirectoryIo.Threads(() -> 1, () -> ioThreads, () -> ioThreads, () -> 4);
         return new DirectoryIo(environment, tasks, timers, threads, PATHS, PATHS.getLast());
     }

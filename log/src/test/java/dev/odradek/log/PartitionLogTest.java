@@ -77,8 +77,7 @@ final class PartitionLogTest {
 
         assertThat(readFrom(3)).containsExactly("d", "e", "f");
         assertThat(log.read(3, 1, ReadBound.LOG_END, false))
-                .isInstanceOfSatisfying(
-                        LogSlice.class, slice -> assertThat(slice.firstBatchTooLarge()).isTrue());
+                .isInstanceOfSatisfying(LogSlice.class, PartitionLogTest::assertFirstBatchTooLarge);
 
         log.truncateTo(2);
         append(batch().of("a longer one"));
@@ -127,7 +126,7 @@ final class PartitionLogTest {
         append(batch().ofSize(1, 1000));
 
         var tooLarge = (LogSlice) log.read(0, 100, ReadBound.LOG_END, false);
-        assertThat(tooLarge.firstBatchTooLarge()).isTrue();
+        assertFirstBatchTooLarge(tooLarge);
         var complete = (LogSlice) log.read(0, 100, ReadBound.LOG_END, true);
         assertThat(complete.sizeBytes()).isGreaterThan(1000);
         complete.release();
@@ -195,5 +194,10 @@ final class PartitionLogTest {
                 .isInstanceOf(AppendOutcome.Duplicate.class);
         assertThat(append(batch().producer(7, 0, 3).of("d")))
                 .isInstanceOf(AppendOutcome.Appended.class);
+    }
+
+    private static void assertFirstBatchTooLarge(LogSlice slice) {
+        assertThat(slice.isEmpty()).isTrue();
+        assertThat(slice.availableBytes()).isPositive();
     }
 }

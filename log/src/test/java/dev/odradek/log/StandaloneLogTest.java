@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.disk.HandleCache;
+import dev.odradek.base.measure.Timer;
 import dev.odradek.log.checkpoint.PageCacheMark;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.ProducerSettings;
@@ -52,7 +53,9 @@ final class StandaloneLogTest {
                         new HandleCache(disk.mount(), 20),
                         scheduler,
                         new Random(1),
-                        ProducerSettings.defaults()),
+                        ProducerSettings.defaults(),
+                        new Timer(clock),
+                        _ -> false),
                 DIRECTORY,
                 new TopicPartition("log", 0),
                 new Uuid(1, 2),

@@ -2,7 +2,9 @@ package dev.odradek.benchmarks.micro;
 
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
+import dev.odradek.base.measure.Timer;
 import dev.odradek.base.time.Clock;
+import dev.odradek.benchmarks.load.DefaultRules;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
@@ -71,7 +73,7 @@ public class AppendBenchmark extends PartBenchmark {
         byte[] bytes = SampleBatch.of("none", 100, rawBytes);
         batch = PooledByteBufAllocator.DEFAULT.directBuffer(bytes.length).writeBytes(bytes);
         validator = new BatchValidator(PooledByteBufAllocator.DEFAULT);
-        rules = ValidationRules.standard(BATCH_BYTES_MAX);
+        rules = DefaultRules.of(BATCH_BYTES_MAX, true);
         handles = new HandleCache(new RealDisk(), 10);
         log =
                 StandaloneLog.open(
@@ -80,7 +82,9 @@ public class AppendBenchmark extends PartBenchmark {
                                 handles,
                                 new NoScheduler(),
                                 new Random(42),
-                                new ProducerSettings(86_400_000, true)),
+                                new ProducerSettings(86_400_000, true),
+                                new Timer(Clock.system()),
+                                _ -> false),
                         directory.resolve("orders-0"),
                         new TopicPartition("orders", 0),
                         new Uuid(1, 2),

@@ -29,26 +29,10 @@ public final class CleaningStats {
         return writtenBytes;
     }
 
-    public long recordsRead() {
-        return recordsRead;
-    }
-
-    public long recordsKept() {
-        return recordsKept;
-    }
-
     /// Returns the number of records without a key in the dirty part. A compacted topic should have
     /// none.
     public long keylessRecords() {
         return keylessRecords;
-    }
-
-    public int segmentsRead() {
-        return segmentsRead;
-    }
-
-    public int segmentsWritten() {
-        return segmentsWritten;
     }
 
     /// Returns the utilization of the offset map, from 0 to 1.

@@ -10,11 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class LogDirectoryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final transient Path path;
-
     public LogDirectoryException(Path path, String problem, @Nullable Throwable cause) {
         super(path + ": " + problem + remedy(cause), cause);
-        this.path = path;
     }
 
     private static String remedy(@Nullable Throwable cause) {
@@ -29,9 +26,5 @@ public final class LogDirectoryException extends RuntimeException {
     boolean isDiskFailure() {
         return getCause() instanceof IOException failure
                 && DiskFailureKind.of(failure) != DiskFailureKind.NO_DESCRIPTORS;
-    }
-
-    public Path path() {
-        return path;
     }
 }

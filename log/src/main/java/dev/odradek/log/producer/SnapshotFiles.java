@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 public final class SnapshotFiles {
     private final Disk disk;
     private final TreeSet<Long> offsets = new TreeSet<>();
-    private Path directory;
+    private final Path directory;
 
     SnapshotFiles(Disk disk, Path directory) {
         this.disk = disk;
@@ -29,10 +29,6 @@ public final class SnapshotFiles {
 
     Path directory() {
         return directory;
-    }
-
-    public void directory(Path newDirectory) {
-        directory = newDirectory;
     }
 
     /// Notes snapshot files that are on disk.

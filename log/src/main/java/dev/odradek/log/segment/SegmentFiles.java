@@ -27,10 +27,6 @@ public final class SegmentFiles {
         Kind(String extension) {
             this.extension = extension;
         }
-
-        public String extension() {
-            return extension;
-        }
     }
 
     /// The lifecycle state of a file.
@@ -47,10 +43,6 @@ public final class SegmentFiles {
 
         Suffix(String text) {
             this.text = text;
-        }
-
-        public String text() {
-            return text;
         }
     }
 
