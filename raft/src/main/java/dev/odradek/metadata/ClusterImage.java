@@ -103,9 +103,4 @@ public record ClusterImage(
             };
         };
     }
-
-    /// Whether both images have the same content, ignoring their provenance.
-    public boolean hasSameContent(ClusterImage other) {
-        return withProvenance(Provenance.NONE).equals(other.withProvenance(Provenance.NONE));
-    }
 }

@@ -71,11 +71,6 @@ public enum Feature {
         return featureName;
     }
 
-    /// Returns all levels, starting at 0. All are production-ready in this release.
-    public List<Level> levels() {
-        return levels;
-    }
-
     public short latestProduction() {
         return levels.getLast().level();
     }

@@ -102,12 +102,6 @@ public final class ImageDelta {
         return brokers.changes();
     }
 
-    /// Returns the changed controller registrations. An empty value means that the controller was
-    /// unregistered.
-    public Map<Integer, Optional<ControllerRegistration>> controllers() {
-        return controllers.changes();
-    }
-
     /// Returns the resources whose configs changed, each with all its current configs. An empty
     /// value means that no configs remain.
     public Map<ConfigResource, Optional<PSortedMap<String, String>>> configs() {
@@ -125,10 +119,6 @@ public final class ImageDelta {
 
     public Map<ScramKey, Optional<ScramCredential>> scram() {
         return scram.changes();
-    }
-
-    public Map<String, Optional<DelegationToken>> tokens() {
-        return tokens.changes();
     }
 
     /// Applies one record.

@@ -147,18 +147,6 @@ public final class ImageLoader {
                         id.offset() - 1, id.epoch(), snapshot.lastContainedLogTimestampMs()));
     }
 
-    /// Replaces the entire state with the records of a snapshot.
-    ///
-    /// @param provenance the last record that the snapshot contains
-    public void replaySnapshot(
-            Provenance provenance, Iterable<? extends Iterable<VersionedRecord>> batches) {
-        var delta = ImageDelta.ofSnapshot(image);
-        for (var batch : batches) {
-            batch.forEach(delta::replay);
-        }
-        publish(delta, provenance);
-    }
-
     private void publish(ImageDelta delta, Provenance provenance) {
         transaction = null;
         transactionStartOffset = -1;

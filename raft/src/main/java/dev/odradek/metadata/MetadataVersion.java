@@ -104,7 +104,7 @@ public enum MetadataVersion {
     }
 
     /// Whether this version added records or fields to the previous one.
-    public boolean recordsChanged() {
+    boolean recordsChanged() {
         return recordsChanged;
     }
 

@@ -88,11 +88,6 @@ public final class TopicsDelta {
         return changesById().values();
     }
 
-    /// Returns the changes of a topic, or null if it is unchanged.
-    public @Nullable TopicChange changed(Uuid topicId) {
-        return changesById().get(topicId);
-    }
-
     public boolean isEmpty() {
         return changed().isEmpty() && deleted().isEmpty();
     }

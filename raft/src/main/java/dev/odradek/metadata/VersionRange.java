@@ -11,10 +11,6 @@ public record VersionRange(short min, short max) {
         }
     }
 
-    public static VersionRange of(int min, int max) {
-        return new VersionRange((short) min, (short) max);
-    }
-
     public boolean contains(int level) {
         return level >= min && level <= max;
     }

@@ -1,5 +1,6 @@
 package dev.odradek.controller;
 
+import static dev.odradek.metadata.ImageContents.hasSameContent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.controller.broker.BrokerSessions;
@@ -176,7 +177,7 @@ class ControllerTest {
                 delta.replay(record);
             }
         }
-        assertThat(delta.apply(cluster.image().provenance()).hasSameContent(cluster.image()))
+        assertThat(hasSameContent(delta.apply(cluster.image().provenance()), cluster.image()))
                 .isTrue();
     }
 

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.image.MetadataDelta;
@@ -49,7 +50,8 @@ public final class KafkaImage {
         var buffer = ByteBuffer.allocate(size);
         MetadataRecordSerde.INSTANCE.write(record, cache, new ByteBufferAccessor(buffer));
         buffer.flip();
-        return RecordSerde.read(Unpooled.wrappedBuffer(buffer));
+        return Objects.requireNonNull(
+                RecordSerde.read(Unpooled.wrappedBuffer(buffer), RecordSerde.Filter.ALL));
     }
 
     public MetadataImage image() {

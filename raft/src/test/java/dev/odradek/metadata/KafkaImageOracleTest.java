@@ -1,5 +1,6 @@
 package dev.odradek.metadata;
 
+import static dev.odradek.metadata.ImageContents.hasSameContent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.raft.record.VersionedRecord;
@@ -45,7 +46,7 @@ class KafkaImageOracleTest {
             assertThat(KafkaImage.of(ours).image())
                     .as("Kafka reads our snapshot, -Dseed=%d", seed)
                     .isEqualTo(kafka.image());
-            assertThat(load(ours).hasSameContent(image))
+            assertThat(hasSameContent(load(ours), image))
                     .as("our snapshot, -Dseed=%d", seed)
                     .isTrue();
             assertThat(withoutMigration(load(theirs)))
@@ -55,7 +56,7 @@ class KafkaImageOracleTest {
                     .filteredOn(s -> !s.startsWith("ZkMigration"))
                     .as("record versions, -Dseed=%d", seed)
                     .isEqualTo(typesAndVersions(theirs));
-            assertThat(load(records).hasSameContent(image))
+            assertThat(hasSameContent(load(records), image))
                     .as("one delta, -Dseed=%d", seed)
                     .isTrue();
         }
@@ -79,7 +80,7 @@ class KafkaImageOracleTest {
             after.records().forEach(delta::replay);
             var loaded = delta.apply(Provenance.NONE);
 
-            assertThat(loaded.hasSameContent(after)).as("-Dseed=%d", seed).isTrue();
+            assertThat(hasSameContent(loaded, after)).as("-Dseed=%d", seed).isTrue();
             assertThat(delta.topics().deleted())
                     .as("-Dseed=%d", seed)
                     .containsExactlyInAnyOrderElementsOf(before.topics().byId().values());

@@ -38,21 +38,4 @@ public record QuorumConfig(
     String listener() {
         return local.endpoints().isEmpty() ? "" : local.endpoints().getFirst().listener();
     }
-
-    /// Returns Kafka's defaults, for a replica that finds the other nodes through its voter set
-    /// alone.
-    public static QuorumConfig of(VoterNode local, boolean mayBecomeVoter) {
-        return new QuorumConfig(
-                local,
-                mayBecomeVoter,
-                List.of(),
-                false,
-                1_000,
-                2_000,
-                1_000,
-                2_000,
-                20,
-                1_048_576,
-                1_048_576);
-    }
 }

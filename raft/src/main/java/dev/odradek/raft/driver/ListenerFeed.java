@@ -19,10 +19,6 @@ final class ListenerFeed {
         this.listener = listener;
     }
 
-    QuorumListener listener() {
-        return listener;
-    }
-
     boolean isNew() {
         return nextOffset == NOT_STARTED;
     }
@@ -75,11 +71,6 @@ final class ListenerFeed {
         @Override
         public long lastContainedLogTimestampMs() {
             return reader.lastContainedLogTimestampMs();
-        }
-
-        @Override
-        public long sizeBytes() {
-            return reader.sizeBytes();
         }
 
         @Override

@@ -20,13 +20,6 @@ public record MetadataQuorumConfig(
     private static final long CLEAN_INTERVAL_MS_MIN = 1_000;
     private static final long CLEAN_INTERVAL_MS_MAX = 60_000;
 
-    /// Returns a configuration with Kafka's default retention of 100 MiB and seven days.
-    public static MetadataQuorumConfig of(
-            String clusterId, QuorumConfig core, VoterSet staticVoters) {
-        return new MetadataQuorumConfig(
-                clusterId, core, staticVoters, 100L * 1024 * 1024, 7L * 24 * 3600 * 1000);
-    }
-
     /// Retention is applied every minute, or as often as a shorter time limit requires.
     long cleanIntervalMs() {
         return retentionMs < 0

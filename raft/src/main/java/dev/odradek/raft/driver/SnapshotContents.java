@@ -11,6 +11,4 @@ public interface SnapshotContents extends Iterable<CommittedBatch> {
     /// Returns the append time of the last included record in milliseconds since the Unix epoch, or
     /// 0 if unknown.
     long lastContainedLogTimestampMs();
-
-    long sizeBytes();
 }

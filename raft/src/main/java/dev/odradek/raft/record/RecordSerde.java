@@ -7,7 +7,6 @@ import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.UnsupportedVersionException;
 import dev.odradek.wire.metadata.MetadataRecords;
 import io.netty.buffer.ByteBuf;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The value of a record in the metadata log:
@@ -56,13 +55,9 @@ public final class RecordSerde {
 
     /// Reads the record in the readable bytes of `value`, and consumes them.
     ///
+    /// @return null for a record that `filter` does not accept
     /// @throws MalformedRecordException unless the bytes are exactly one complete record of a known
     ///   type
-    public static VersionedRecord read(ByteBuf value) {
-        return Objects.requireNonNull(read(value, Filter.ALL));
-    }
-
-    /// Like [#read(ByteBuf)], but returns null for a record that `filter` does not accept.
     public static @Nullable VersionedRecord read(ByteBuf value, Filter filter) {
         var reader = new MessageReader(value);
         try {

@@ -10,17 +10,13 @@ public final class MetadataFileException extends RuntimeException {
     static final String RESTORE =
             "restore the file, or, if a majority of the controllers runs, replace this metadata directory; see \"Recover a damaged metadata log\" in the recovery runbook";
 
-    private final Path file;
-
     /// @param remedy what the operator can do, in the imperative
     public MetadataFileException(Path file, String problem, String remedy) {
         super(file + ": " + problem + "; " + remedy);
-        this.file = file;
     }
 
     public MetadataFileException(Path file, String problem, String remedy, Throwable cause) {
         super(file + ": " + problem + "; " + remedy, cause);
-        this.file = file;
     }
 
     /// Returns the exception for an intact file that contains a record from a newer release.
@@ -33,9 +29,5 @@ public final class MetadataFileException extends RuntimeException {
                 "this release cannot read the record at " + where + " (" + cause.getMessage() + ")",
                 "keep the directory as it is, and start the Apache Kafka release that the cluster runs",
                 cause);
-    }
-
-    public Path file() {
-        return file;
     }
 }

@@ -64,10 +64,6 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
         return lastContainedLogTimestampMs;
     }
 
-    public long sizeBytes() {
-        return sizeBytes;
-    }
-
     private void readHeader() throws IOException {
         MetadataBatch first = read();
         if (first == null

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class AddressProbesTest {
     private final VoterNode voter = voter(2);
-    private final QuorumConfig config = QuorumConfig.of(voter(1), true);
+    private final QuorumConfig config = QuorumConfigs.defaults(voter(1), true);
     private final StepEffects effects = new StepEffects();
     private final AddressProbes probes =
             new AddressProbes(config, 1, new RequestManager(config, effects), effects);

@@ -60,7 +60,7 @@ class Kip853Test {
     void reformattedVoterActsAsObserver() {
         var core =
                 new RaftCore(
-                        QuorumConfig.of(
+                        QuorumConfigs.defaults(
                                 new VoterNode(REFORMATTED, List.of(), (short) 0, (short) 1), true),
                         new EntryLog(),
                         Replicas.history(Replicas.voters(1, 2, 3)),
@@ -151,7 +151,7 @@ class Kip853Test {
     private static Effect.AppendEpochStart epochStart(VoterHistory history) {
         var core =
                 new RaftCore(
-                        QuorumConfig.of(Replicas.voter(1), true),
+                        QuorumConfigs.defaults(Replicas.voter(1), true),
                         new EntryLog(),
                         history,
                         null,

@@ -43,7 +43,7 @@ final class Replicas {
     static RaftCore core(
             int id, VoterSet voters, LogView log, @Nullable ElectionState stored, long nowMs) {
         return new RaftCore(
-                QuorumConfig.of(voter(id), true),
+                QuorumConfigs.defaults(voter(id), true),
                 log,
                 history(voters),
                 stored,

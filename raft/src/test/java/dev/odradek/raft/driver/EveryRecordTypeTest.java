@@ -1,5 +1,6 @@
 package dev.odradek.raft.driver;
 
+import static dev.odradek.metadata.ImageContents.hasSameContent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.metadata.ClusterImage;
@@ -94,7 +95,7 @@ class EveryRecordTypeTest {
             var again = new ImageLoader((_, _) -> {});
             node.start();
             again.replayBatch(0, 0, EPOCH, 0, node.recorder.records);
-            assertThat(again.image().hasSameContent(loader.image())).as("seed %d", seed).isTrue();
+            assertThat(hasSameContent(again.image(), loader.image())).as("seed %d", seed).isTrue();
             node.stop();
         }
         assertThat(seen).containsExactlyInAnyOrder(MetadataRecordType.values());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
-import dev.odradek.raft.core.QuorumConfig;
+import dev.odradek.raft.core.QuorumConfigs;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.MetadataStore;
@@ -14,6 +14,7 @@ import dev.odradek.raft.store.SnapshotFiles;
 import dev.odradek.wire.metadata.ConfigRecord;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -101,10 +102,12 @@ class MetadataQuorumThreadsTest {
                 .writeBootstrap((short) 1, TestQuorum.singleVoter(), clock.wallMs());
         MetadataStore store = TestQuorum.openStore(disk, clock, dir, 8 * 1024 * 1024);
         return new MetadataQuorum(
-                MetadataQuorumConfig.of(
+                new MetadataQuorumConfig(
                         TestQuorum.CLUSTER_ID,
-                        QuorumConfig.of(TestQuorum.local(), true),
-                        VoterSet.EMPTY),
+                        QuorumConfigs.defaults(TestQuorum.local(), true),
+                        VoterSet.EMPTY,
+                        100L * 1024 * 1024,
+                        Duration.ofDays(7).toMillis()),
                 clock,
                 tasks,
                 store,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.raft.core.QuorumConfig;
+import dev.odradek.raft.core.QuorumConfigs;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.core.VoterNode;
@@ -260,7 +261,7 @@ final class QuorumCluster {
         }
 
         private QuorumConfig core() {
-            QuorumConfig defaults = QuorumConfig.of(description(), mayBecomeVoter);
+            QuorumConfig defaults = QuorumConfigs.defaults(description(), mayBecomeVoter);
             return new QuorumConfig(
                     description(),
                     mayBecomeVoter,

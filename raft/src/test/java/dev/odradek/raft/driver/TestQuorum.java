@@ -3,11 +3,12 @@ package dev.odradek.raft.driver;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
+import dev.odradek.base.measure.Timer;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogScheduler;
 import dev.odradek.log.producer.ProducerSettings;
-import dev.odradek.raft.core.QuorumConfig;
+import dev.odradek.raft.core.QuorumConfigs;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.core.VoterNode;
@@ -102,7 +103,9 @@ final class TestQuorum {
                         new HandleCache(disk, 20),
                         scheduler,
                         new Random(1),
-                        ProducerSettings.defaults());
+                        ProducerSettings.defaults(),
+                        new Timer(clock),
+                        _ -> false);
         return MetadataStore.open(
                 disk,
                 logDir.resolve(PartitionMetadataLog.DIRECTORY_NAME),
@@ -118,7 +121,7 @@ final class TestQuorum {
                     new MetadataQuorum(
                             new MetadataQuorumConfig(
                                     CLUSTER_ID,
-                                    QuorumConfig.of(local, true),
+                                    QuorumConfigs.defaults(local, true),
                                     staticVoters,
                                     retentionBytes,
                                     -1),

@@ -2,6 +2,7 @@ package dev.odradek.raft.simulation;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.HandleCache;
+import dev.odradek.base.measure.Timer;
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.PeerEvents.DisconnectCause;
@@ -9,7 +10,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogScheduler;
 import dev.odradek.log.producer.ProducerSettings;
-import dev.odradek.raft.core.QuorumConfig;
+import dev.odradek.raft.core.QuorumConfigs;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.core.VoterNode;
@@ -108,7 +109,7 @@ final class Replica {
         TaskQueue loop = process.queue("loop", Integer.MAX_VALUE);
         try {
             MetadataStore opened = open();
-            var core = QuorumConfig.of(local, votes);
+            var core = QuorumConfigs.defaults(local, votes);
             var started =
                     new MetadataQuorum(
                             new MetadataQuorumConfig(
@@ -157,7 +158,9 @@ final class Replica {
                             public void schedule(long delayMs, Runnable task) {}
                         },
                         random.split(),
-                        ProducerSettings.defaults());
+                        ProducerSettings.defaults(),
+                        new Timer(machine.clock()),
+                        _ -> false);
         return MetadataStore.open(
                 disk,
                 DIRECTORY,

@@ -133,11 +133,6 @@ class BalancerFailoverTest {
         }
 
         @Override
-        public long sizeBytes() {
-            return 0;
-        }
-
-        @Override
         public Iterator<CommittedBatch> iterator() {
             var records = new ArrayList<VersionedRecord>();
             image.snapshotBatches().forEach(records::addAll);
