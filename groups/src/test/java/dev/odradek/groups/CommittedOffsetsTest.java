@@ -14,6 +14,7 @@ import dev.odradek.groups.consumer.ConsumerGroups;
 import dev.odradek.groups.consumer.MigrationPolicy;
 import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.groups.offsets.CommittedOffsetSettings;
+import dev.odradek.groups.shard.BatchLimit;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorTimer;
 import dev.odradek.groups.shard.ShardContext;
@@ -393,8 +394,8 @@ class CommittedOffsetsTest {
                                     new ShardContext(
                                             undo,
                                             0,
-                                            (waiting, _) ->
-                                                    waiting.fail(ErrorCode.NOT_COORDINATOR)),
+                                            (waiting, _) -> waiting.fail(ErrorCode.NOT_COORDINATOR),
+                                            _ -> {}),
                                     new ConsumerGroups.Dependencies(topics::view, topics),
                                     new ScenarioShareStates(),
                                     (_, _, _, _) -> {},
@@ -403,7 +404,7 @@ class CommittedOffsetsTest {
                             undo,
                             timers,
                             GroupRecordCodec.INSTANCE,
-                            new ShardCore.Limits(1_000_000, 5_000)));
+                            new ShardCore.Limits(BatchLimit.ofBytes(1_000_000), 5_000)));
         }
 
         void commit(long at, long producerId, long offset) {

@@ -10,6 +10,7 @@ import dev.odradek.groups.consumer.MigrationPolicy;
 import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import dev.odradek.groups.offsets.CommittedOffsetSettings;
+import dev.odradek.groups.shard.BatchLimit;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -223,7 +224,7 @@ public final class GroupScenario {
         var groups =
                 new GroupCoordinatorShard(
                         settings,
-                        new ShardContext(undo, 0, this::reenter),
+                        new ShardContext(undo, 0, this::reenter, _ -> {}),
                         new ConsumerGroups.Dependencies(topics::view, topics),
                         shareStates,
                         (_, missing, _, onBegun) -> {
@@ -238,7 +239,7 @@ public final class GroupScenario {
                         undo,
                         timers,
                         GroupRecordCodec.INSTANCE,
-                        new ShardCore.Limits(1_000_000, 5_000));
+                        new ShardCore.Limits(BatchLimit.ofBytes(1_000_000), 5_000));
         log.addAll(initialLog);
         for (int i = 0; i < log.size(); i++) {
             if (!compactedOffsets.contains(i)) {

@@ -12,6 +12,7 @@ import dev.odradek.groups.consumer.ConsumerGroups;
 import dev.odradek.groups.consumer.MigrationPolicy;
 import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import dev.odradek.groups.offsets.CommittedOffsetSettings;
+import dev.odradek.groups.shard.BatchLimit;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorOperation;
 import dev.odradek.groups.shard.CoordinatorTimer;
@@ -21,7 +22,6 @@ import dev.odradek.groups.shard.ShardCore;
 import dev.odradek.groups.shard.TimerKey;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.share.ShareSettings;
-import dev.odradek.groups.sharestate.NoShareStates;
 import dev.odradek.groups.streams.StreamsSettings;
 import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.wire.ErrorCode;
@@ -104,13 +104,13 @@ public class OffsetCommitBenchmark extends PartBenchmark {
         var groups =
                 new GroupCoordinatorShard(
                         settings,
-                        new ShardContext(undo, 0, (_, _) -> {}),
+                        new ShardContext(undo, 0, (_, _) -> {}, _ -> {}),
                         dependencies,
-                        new NoShareStates(),
+                        new UnusedShareStates(),
                         (_, _, _, _) -> {},
                         () -> "member",
                         (_, _) -> {});
-        var limits = new ShardCore.Limits(1_000_000, 5_000);
+        var limits = new ShardCore.Limits(BatchLimit.ofBytes(1_000_000), 5_000);
         shard = new ShardCore<>(groups, undo, new NoTimers(), GroupRecordCodec.INSTANCE, limits);
         shard.loaded(System.currentTimeMillis(), 0, 0);
         kafkaGroups = new KafkaGroups();

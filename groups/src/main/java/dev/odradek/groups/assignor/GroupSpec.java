@@ -13,12 +13,4 @@ public record GroupSpec(
         Map<String, MemberSpec> members,
         boolean isHomogeneous,
         ToIntFunction<Uuid> partitionCount,
-        Racks racks) {
-    /// Creates a spec without rack information.
-    public GroupSpec(
-            Map<String, MemberSpec> members,
-            boolean isHomogeneous,
-            ToIntFunction<Uuid> partitionCount) {
-        this(members, isHomogeneous, partitionCount, Racks.NONE);
-    }
-}
+        Racks racks) {}

@@ -38,6 +38,8 @@ final class ClassicMember {
     private byte[] assignment = NO_ASSIGNMENT;
     private @Nullable ResponseFuture<JoinGroupResponse> join;
     private @Nullable ResponseFuture<SyncGroupResponse> sync;
+
+    /// Whether the member has yet to receive its ID in a JoinGroup response.
     private boolean isNew;
 
     ClassicMember(Identity identity, JoinOptions joinOptions) {
@@ -98,11 +100,6 @@ final class ClassicMember {
 
     void sync(@Nullable ResponseFuture<SyncGroupResponse> waiting) {
         sync = waiting;
-    }
-
-    /// Returns whether the member has yet to receive its ID in a JoinGroup response.
-    boolean isNew() {
-        return isNew;
     }
 
     void isNew(boolean value) {

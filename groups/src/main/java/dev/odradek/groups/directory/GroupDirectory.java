@@ -33,8 +33,4 @@ public final class GroupDirectory {
     public Collection<Group> all() {
         return List.copyOf(groups.view().values());
     }
-
-    public int size() {
-        return groups.size();
-    }
 }

@@ -85,10 +85,6 @@ final class OffsetTable {
         return groups.view().values().stream().mapToInt(UndoMap::size).sum();
     }
 
-    boolean isEmpty() {
-        return groups.isEmpty();
-    }
-
     /// Returns a copy of the group IDs.
     Set<String> groupIds() {
         return new LinkedHashSet<>(groups.view().keySet());

@@ -11,9 +11,4 @@ import java.util.function.LongConsumer;
 /// @param discard deletes the records below an offset; the records that supersede them must be
 ///   committed
 public record ShardContext(
-        UndoLog undo, int leaderEpoch, ShardExecutor executor, LongConsumer discard) {
-    /// Creates the context of a shard whose log is compacted and therefore needs no `discard`.
-    public ShardContext(UndoLog undo, int leaderEpoch, ShardExecutor executor) {
-        this(undo, leaderEpoch, executor, _ -> {});
-    }
-}
+        UndoLog undo, int leaderEpoch, ShardExecutor executor, LongConsumer discard) {}

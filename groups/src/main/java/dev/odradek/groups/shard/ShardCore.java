@@ -50,11 +50,7 @@ public final class ShardCore<S extends CoordinatorShard> {
     /// @param batch limits the records that must be written together
     /// @param commitTimeoutMs how long a response waits for a commit before the request fails with
     ///   [ErrorCode#COORDINATOR_NOT_AVAILABLE]
-    public record Limits(BatchLimit batch, long commitTimeoutMs) {
-        public Limits(int maxBatchBytes, long commitTimeoutMs) {
-            this(BatchLimit.ofBytes(maxBatchBytes), commitTimeoutMs);
-        }
-    }
+    public record Limits(BatchLimit batch, long commitTimeoutMs) {}
 
     private record CommitTimeout() implements TimerKey {}
 

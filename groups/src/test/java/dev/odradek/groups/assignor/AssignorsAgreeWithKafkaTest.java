@@ -183,7 +183,8 @@ class AssignorsAgreeWithKafkaTest {
                                     member.instanceId(),
                                     member.topicIds(),
                                     assigned.getOrDefault(id, Map.of()))));
-            return new GroupSpec(specs, isHomogeneous, id -> topics.getOrDefault(id, -1));
+            return new GroupSpec(
+                    specs, isHomogeneous, id -> topics.getOrDefault(id, -1), Racks.NONE);
         }
 
         GroupSpecImpl shareSpec() {

@@ -3,6 +3,7 @@ package dev.odradek.groups.sharestate;
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.ScenarioTimers;
 import dev.odradek.groups.ScenarioTopics;
+import dev.odradek.groups.shard.BatchLimit;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -60,7 +61,7 @@ final class ShareScenario {
                         undo,
                         timers,
                         ShareRecordCodec.INSTANCE,
-                        new ShardCore.Limits(1_000_000, 5_000));
+                        new ShardCore.Limits(BatchLimit.ofBytes(1_000_000), 5_000));
         for (int i = (int) discardedBefore; i < log.size(); i++) {
             shard.replay(i, -1, decoded(log.get(i)));
         }

@@ -2,6 +2,7 @@ package dev.odradek.groups.transaction;
 
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.ScenarioTimers;
+import dev.odradek.groups.shard.BatchLimit;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -107,14 +108,14 @@ final class TransactionScenario implements TransactionCluster {
         this.transactionVersion = (short) transactionVersion;
         this.coordinatorEpoch = coordinatorEpoch;
         var undo = new UndoLog();
-        var context = new ShardContext(undo, coordinatorEpoch, this::reenter);
+        var context = new ShardContext(undo, coordinatorEpoch, this::reenter, _ -> {});
         shard =
                 new ShardCore<>(
                         new TransactionCoordinatorShard(settings, this, context),
                         undo,
                         timers,
                         TransactionRecordCodec.INSTANCE,
-                        new ShardCore.Limits(100_000, 30_000));
+                        new ShardCore.Limits(BatchLimit.ofBytes(100_000), 30_000));
         log.addAll(initialLog);
         for (int i = 0; i < log.size(); i++) {
             shard.replay(i, -1, log.get(i));

@@ -9,7 +9,6 @@ import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.assignor.RangeAssignor;
 import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.assignor.UniformAssignor;
-import dev.odradek.groups.sharestate.NoShareStates;
 import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;

@@ -8,6 +8,7 @@ import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.groups.assignor.GroupSpec;
 import dev.odradek.groups.assignor.MemberSpec;
+import dev.odradek.groups.assignor.Racks;
 import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
@@ -34,7 +35,8 @@ class ShareAssignorsTest {
                             "b",
                             new MemberSpec(null, Set.of(TOPIC), Map.of())),
                     true,
-                    _ -> 3);
+                    _ -> 3,
+                    Racks.NONE);
 
     private final Plugins plugins = new Plugins();
 

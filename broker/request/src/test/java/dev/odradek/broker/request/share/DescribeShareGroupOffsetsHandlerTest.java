@@ -3,12 +3,12 @@ package dev.odradek.broker.request.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.coordinator.ClusterTopics;
+import dev.odradek.broker.coordinator.NoShareStates;
 import dev.odradek.broker.coordinator.TestGroups;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.request.ScriptedCoordinator;
-import dev.odradek.groups.sharestate.NoShareStates;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;

@@ -1,5 +1,6 @@
-package dev.odradek.groups.sharestate;
+package dev.odradek.broker.coordinator;
 
+import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
