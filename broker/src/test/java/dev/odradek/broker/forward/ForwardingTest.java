@@ -10,7 +10,7 @@ import dev.odradek.broker.dispatch.FeatureView;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.net.NetworkConfig;
+import dev.odradek.broker.net.NetworkConfigs;
 import dev.odradek.broker.net.NetworkServer;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.net.listener.BindFailedException;
@@ -84,7 +84,7 @@ class ForwardingTest {
         var dispatcher = new RequestDispatcher();
         List<RequestHandler<?, ?>> handlers =
                 new ArrayList<>(ControllerHandlers.of(List.of(), controller, controller));
-        handlers.add(new EnvelopeHandler(dispatcher));
+        handlers.add(new EnvelopeHandler(dispatcher, _ -> null));
         return open(name, dispatcher, handlers);
     }
 
@@ -95,7 +95,7 @@ class ForwardingTest {
         try {
             var server =
                     NetworkServer.open(
-                            NetworkConfig.defaults(),
+                            NetworkConfigs.defaults(),
                             ConnectionLimits.NONE,
                             List.of(
                                     new ListenerBinding(

@@ -46,10 +46,6 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
     private final Function<String, @Nullable PrincipalBuilderAuthenticators> principalBuilders;
 
     /// @param dispatcher the dispatcher in which this handler is installed
-    public EnvelopeHandler(RequestDispatcher dispatcher) {
-        this(dispatcher, _ -> null);
-    }
-
     /// @param principalBuilders returns the custom principal builder of a listener, or null if it
     ///   has none; it deserializes the principal that the forwarding broker serialized with the
     ///   same builder class

@@ -115,13 +115,6 @@ public final class TopicConfig {
         return problems;
     }
 
-    /// The size in bytes at which a segment is rolled. The internal override for tests takes
-    /// precedence.
-    public int segmentBytes() {
-        Integer internal = get(TopicSettings.INTERNAL_SEGMENT_BYTES);
-        return internal == null ? get(TopicSettings.SEGMENT_BYTES) : internal;
-    }
-
     /// Whether `cleanup.policy` includes compaction.
     public boolean isCompacted() {
         return get(TopicSettings.CLEANUP_POLICY).contains("compact");
@@ -130,18 +123,5 @@ public final class TopicConfig {
     /// Whether `cleanup.policy` includes deletion by age and size.
     public boolean isDeleted() {
         return get(TopicSettings.CLEANUP_POLICY).contains("delete");
-    }
-
-    /// Whether records get the broker's timestamp instead of the producer's.
-    public boolean isLogAppendTime() {
-        return get(TopicSettings.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime");
-    }
-
-    /// The age in ms at which a segment is rolled, before jitter. For a compacted topic it is
-    /// capped by `max.compaction.lag.ms`.
-    public long segmentMs() {
-        long segmentMs = get(TopicSettings.SEGMENT_MS);
-        long lagMs = get(TopicSettings.MAX_COMPACTION_LAG_MS);
-        return isCompacted() && lagMs > 0 ? Math.min(lagMs, segmentMs) : segmentMs;
     }
 }

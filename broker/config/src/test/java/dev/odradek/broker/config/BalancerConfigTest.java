@@ -9,6 +9,7 @@ import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.config.admin.ConfigChanges;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.metadata.BalancerMode;
 import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ConfigResource;
@@ -29,7 +30,9 @@ class BalancerConfigTest {
     private static final String MODE = PREFIX + "mode";
 
     private final BrokerConfig node = withFile(Map.of(MODE, "balance"));
-    private final ClusterConfigRules rules = new ClusterConfigRules(() -> node);
+    private final ClusterConfigRules rules =
+            new ClusterConfigRules(
+                    () -> node, StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue());
 
     static Stream<Arguments> invalidValues() {
         return Stream.of(

@@ -9,6 +9,7 @@ import dev.odradek.broker.config.admin.ConfigEntries;
 import dev.odradek.broker.config.admin.ConfigEntry;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
@@ -261,7 +262,10 @@ class DynamicVariablesTest {
 
     @Test
     void theControllerAcceptsAVariableThatOnlyTheBrokerCanResolve() {
-        var rules = new ClusterConfigRules(() -> node(Map.of()));
+        var rules =
+                new ClusterConfigRules(
+                        () -> node(Map.of()),
+                        StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue());
 
         for (ConfigResource resource :
                 List.of(ConfigResource.ALL_BROKERS, ConfigResource.broker(77))) {
@@ -293,7 +297,9 @@ class DynamicVariablesTest {
         BrokerConfig config = broker.withDynamic(configs.of(ConfigResource.ALL_BROKERS), Map.of());
 
         assertThat(
-                        new ClusterConfigRules(() -> config)
+                        new ClusterConfigRules(
+                                        () -> config,
+                                        StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue())
                                 .topicValue(configs, "orders", "min.insync.replicas"))
                 .isEqualTo("2");
     }

@@ -16,6 +16,7 @@ import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
@@ -108,8 +109,10 @@ class StoredValuesTest {
     void clampsOutOfRangeNumber() {
         BrokerConfig changed = broker.withDynamic(Map.of("log.segment.bytes", "500000"), Map.of());
 
-        assertThat(topic(Map.of("segment.bytes", "500000")).segmentBytes()).isEqualTo(1048576);
-        assertThat(TopicConfig.of(changed, Map.of()).segmentBytes()).isEqualTo(1048576);
+        assertThat(topic(Map.of("segment.bytes", "500000")).get(TopicSettings.SEGMENT_BYTES))
+                .isEqualTo(1048576);
+        assertThat(TopicConfig.of(changed, Map.of()).get(TopicSettings.SEGMENT_BYTES))
+                .isEqualTo(1048576);
         assertThat(changed.problems())
                 .containsExactly(
                         "Invalid value 500000 for configuration log.segment.bytes: must be a"
@@ -242,7 +245,9 @@ class StoredValuesTest {
 
     @Test
     void controllerParsesStoredValuesLikeBrokers() {
-        var rules = new ClusterConfigRules(() -> broker);
+        var rules =
+                new ClusterConfigRules(
+                        () -> broker, StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue());
         ConfigsImage configs =
                 new ConfigsImage(
                         TreePMap.<ConfigResource, PSortedMap<String, String>>empty()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.admin.ClusterConfigRules;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.metadata.ConfigResource;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,10 @@ class StreamsGroupConfigTest {
                     streams.rack.aware.assignment.tags | a, b, a | duplicate
                     """)
     void rejectsInvalidValueForBrokerAndGroup(String name, String value, String reason) {
-        var rules = new ClusterConfigRules(() -> broker("group.streams.max.size", "1"));
+        var rules =
+                new ClusterConfigRules(
+                        () -> broker("group.streams.max.size", "1"),
+                        StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue());
 
         assertThatThrownBy(() -> broker("group." + name, value)).hasMessageContaining(reason);
         assertThat(

@@ -219,7 +219,7 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
     }
 
     /// The counters of each tracked client.
-    public List<Counts> counts() {
+    List<Counts> counts() {
         return instances.counts();
     }
 }

@@ -23,64 +23,12 @@ public record NetworkConfig(
         long idleMs,
         boolean nativeTransport) {
 
-    /// Returns Kafka's defaults, for a machine with two processors.
-    public static NetworkConfig defaults() {
-        return new NetworkConfig(
-                new LoopCounts(2, 0),
-                new SendBuffers(102_400, null),
-                102_400,
-                50,
-                104_857_600,
-                requestMemoryBytes(-1, false),
-                600_000,
-                true);
-    }
-
     /// Returns the memory budget for requests: `queued.max.request.bytes`, or a share of the
     /// process's direct memory limit if it is not set (-1).
     public static long requestMemoryBytes(long queuedMaxRequestBytes, boolean hasTieredStorage) {
         return queuedMaxRequestBytes > 0
                 ? queuedMaxRequestBytes
                 : DirectMemory.requestBytes(hasTieredStorage);
-    }
-
-    /// Returns a copy with different event loop counts.
-    public NetworkConfig withLoops(LoopCounts counts) {
-        return new NetworkConfig(
-                counts,
-                sendBuffers,
-                receiveBufferBytes,
-                backlog,
-                requestBytesMax,
-                requestMemoryBytes,
-                idleMs,
-                nativeTransport);
-    }
-
-    /// Returns a copy with a different request memory budget.
-    public NetworkConfig withRequestMemoryBytes(long bytes) {
-        return new NetworkConfig(
-                loops,
-                sendBuffers,
-                receiveBufferBytes,
-                backlog,
-                requestBytesMax,
-                bytes,
-                idleMs,
-                nativeTransport);
-    }
-
-    /// Returns a copy with a different idle timeout.
-    public NetworkConfig withIdleMs(long ms) {
-        return new NetworkConfig(
-                loops,
-                sendBuffers,
-                receiveBufferBytes,
-                backlog,
-                requestBytesMax,
-                requestMemoryBytes,
-                ms,
-                nativeTransport);
     }
 
     /// Returns a copy with epoll enabled or disabled. Epoll uses native code, for which the JVM

@@ -301,7 +301,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     }
 
     /// Returns the number of connections that were closed for this reason. Thread-safe.
-    public long closedCount(CloseReason reason) {
+    long closedCount(CloseReason reason) {
         return closeLog.count(reason);
     }
 

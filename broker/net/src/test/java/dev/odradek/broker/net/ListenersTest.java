@@ -40,7 +40,7 @@ class ListenersTest {
 
     @Test
     void servesRequestsWithNioTransport() throws IOException {
-        var config = NetworkConfig.defaults().withNativeTransport(false);
+        var config = NetworkConfigs.defaults().withNativeTransport(false);
         try (var node = new TestNode(config, ConnectionLimits.NONE, METADATA)) {
             RawClient client = node.client("PEERS");
             client.send(Apis.METADATA, 9, 1, new MetadataRequest());
@@ -113,7 +113,7 @@ class ListenersTest {
             for (boolean epoll : new boolean[] {true, false}) {
                 assertThatThrownBy(() ->
                                 NetworkServer.open(
-                                        NetworkConfig.defaults().withNativeTransport(epoll),
+                                        NetworkConfigs.defaults().withNativeTransport(epoll),
                                         ConnectionLimits.NONE,
                                         List.of(listener("127.0.0.1", port)),
                                         new RequestDispatcher(List.of()),
@@ -159,7 +159,7 @@ class ListenersTest {
 
     private static NetworkServer open(ListenerBinding listener) throws BindFailedException {
         return NetworkServer.open(
-                NetworkConfig.defaults(),
+                NetworkConfigs.defaults(),
                 ConnectionLimits.NONE,
                 List.of(listener),
                 new RequestDispatcher(List.of(METADATA)),

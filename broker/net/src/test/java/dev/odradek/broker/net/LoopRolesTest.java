@@ -1,5 +1,6 @@
 package dev.odradek.broker.net;
 
+import static dev.odradek.broker.net.NetworkConfigs.withLoops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
@@ -137,7 +138,7 @@ class LoopRolesTest {
 
     private TestNode node(LoopCounts counts) {
         return new TestNode(
-                NetworkConfig.defaults().withLoops(counts),
+                withLoops(NetworkConfigs.defaults(), counts),
                 ConnectionLimits.NONE,
                 new StubHandler<>(
                         Apis.METADATA,

@@ -1,5 +1,7 @@
 package dev.odradek.broker.net;
 
+import static dev.odradek.broker.net.NetworkConfigs.withIdleMs;
+import static dev.odradek.broker.net.NetworkConfigs.withRequestMemoryBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.CloseReason;
@@ -26,7 +28,7 @@ class RequestMemoryTest {
 
     private final TestNode node =
             new TestNode(
-                    NetworkConfig.defaults().withRequestMemoryBytes(BUDGET).withIdleMs(20_000),
+                    withIdleMs(withRequestMemoryBytes(NetworkConfigs.defaults(), BUDGET), 20_000),
                     ConnectionLimits.NONE,
                     new StubHandler<>(
                             Apis.METADATA, (_, _, reply) -> reply.send(new MetadataResponse())));

@@ -47,11 +47,11 @@ public final class TestNode implements AutoCloseable {
     private final List<RawClient> clients = new ArrayList<>();
 
     public TestNode(RequestHandler<?, ?>... handlers) {
-        this(NetworkConfig.defaults(), ConnectionLimits.NONE, handlers);
+        this(NetworkConfigs.defaults(), ConnectionLimits.NONE, handlers);
     }
 
     TestNode(NodeHeap heap, RequestHandler<?, ?>... handlers) {
-        this(heap, NetworkConfig.defaults(), ConnectionLimits.NONE, LISTENERS, handlers);
+        this(heap, NetworkConfigs.defaults(), ConnectionLimits.NONE, LISTENERS, handlers);
     }
 
     public TestNode(

@@ -29,7 +29,6 @@ import dev.odradek.broker.registry.rules.Level;
 import dev.odradek.broker.registry.rules.Registrar;
 import dev.odradek.broker.registry.rules.SchemaParser;
 import dev.odradek.broker.registry.rules.Scopes;
-import dev.odradek.broker.registry.topic.SchemaStore;
 import dev.odradek.broker.registry.topic.SchemaTopic;
 import dev.odradek.broker.security.acl.Authorization;
 import java.util.List;
@@ -133,10 +132,6 @@ public final class RegistryPart implements NodePart {
 
     public LocalRegistry forConsole() {
         return new ConsoleView(api, topic, parser);
-    }
-
-    public SchemaStore store() {
-        return topic;
     }
 
     public RecordValidator validator() {

@@ -68,17 +68,6 @@ public final class FetchService {
         return sessions;
     }
 
-    /// Starts serving a fetch without a quota or a custom replica selector.
-    public @Nullable Runnable fetch(
-            FetchRequest request,
-            short version,
-            FetchAuthorization authorization,
-            TaskQueue loop,
-            Consumer<FetchResponse> onResponse) {
-        return fetch(
-                request, version, authorization, FetchAdmission.UNLIMITED, null, loop, onResponse);
-    }
-
     /// Starts serving a fetch.
     ///
     /// @param authorization authorizes the partitions for the fetcher

@@ -22,23 +22,4 @@ public interface BrokerStates {
 
     /// The epoch of the broker's registration, or [#UNKNOWN_EPOCH].
     long epoch(int brokerId);
-
-    /// The view of a node that knows no other brokers.
-    BrokerStates NONE =
-            new BrokerStates() {
-                @Override
-                public boolean isEligible(int brokerId) {
-                    return false;
-                }
-
-                @Override
-                public boolean isAlive(int brokerId) {
-                    return false;
-                }
-
-                @Override
-                public long epoch(int brokerId) {
-                    return UNKNOWN_EPOCH;
-                }
-            };
 }

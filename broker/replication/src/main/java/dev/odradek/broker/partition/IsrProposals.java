@@ -43,9 +43,5 @@ public interface IsrProposals {
         public Result {
             isr = List.copyOf(isr);
         }
-
-        public static Result failed(ErrorCode error) {
-            return new Result(error, -1, -1, List.of());
-        }
     }
 }

@@ -17,27 +17,4 @@ public record ReplicaContext(
         IsrProposals proposals,
         LongSupplier lagMsMax,
         BrokerMeters meters,
-        RemoteTier remote) {
-    /// Creates the context of a broker without tiered storage.
-    public ReplicaContext(
-            int brokerId,
-            Clock clock,
-            BrokerStates brokers,
-            IsrProposals proposals,
-            LongSupplier lagMsMax) {
-        this(
-                brokerId,
-                clock,
-                brokers,
-                proposals,
-                lagMsMax,
-                new BrokerMeters(clock),
-                RemoteTier.NONE);
-    }
-
-    /// Returns the context of a single-node cluster, in which no follower ever joins the ISR.
-    public static ReplicaContext standalone(int brokerId, Clock clock) {
-        return new ReplicaContext(
-                brokerId, clock, BrokerStates.NONE, (_, _) -> {}, () -> Long.MAX_VALUE);
-    }
-}
+        RemoteTier remote) {}

@@ -10,11 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
-import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.ReplicationThrottle;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.node.LogDirectories;
@@ -76,7 +77,7 @@ class ColdFetchTest {
                         LogDirectorySettings.defaults(List.of(DATA), null, -1),
                         _ -> config);
         var log = logs.create(new TopicPartition(TOPIC, 0), TOPIC_ID, config);
-        partition = new Partition(ReplicaContext.standalone(BROKER, clock), log);
+        partition = new Partition(StandaloneBroker.context(BROKER, clock), log);
         partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
         fetches =
                 new FetchService(
@@ -116,6 +117,8 @@ class ColdFetchTest {
                                 request,
                                 (short) 12,
                                 FetchAuthorization.ALLOW_ALL,
+                                FetchAdmission.UNLIMITED,
+                                null,
                                 loop,
                                 responses::add));
     }

@@ -10,6 +10,7 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.ScriptedAdmission;
 import dev.odradek.broker.fixture.CapturedLog;
@@ -452,6 +453,8 @@ class FetchInProgressTest {
                                     requestAt(offset),
                                     VERSION,
                                     FetchAuthorization.ALLOW_ALL,
+                                    FetchAdmission.UNLIMITED,
+                                    null,
                                     thread,
                                     responseFuture::complete);
                 });

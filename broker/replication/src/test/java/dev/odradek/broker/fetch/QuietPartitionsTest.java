@@ -10,6 +10,7 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Partition;
@@ -158,7 +159,13 @@ class QuietPartitionsTest {
         loop.execute(() -> {
             var _ =
                     fetches.fetch(
-                            request, VERSION, FetchAuthorization.ALLOW_ALL, loop, responses::add);
+                            request,
+                            VERSION,
+                            FetchAuthorization.ALLOW_ALL,
+                            FetchAdmission.UNLIMITED,
+                            null,
+                            loop,
+                            responses::add);
         });
         tasks.runDue();
     }
@@ -430,6 +437,8 @@ class QuietPartitionsTest {
                                     request,
                                     VERSION,
                                     FetchAuthorization.ALLOW_ALL,
+                                    FetchAdmission.UNLIMITED,
+                                    null,
                                     thread,
                                     responseFuture::complete);
                 });

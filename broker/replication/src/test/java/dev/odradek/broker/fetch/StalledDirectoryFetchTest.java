@@ -11,12 +11,13 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.fetch.PipelineTags.Grant;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
-import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.ReplicationThrottle;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.node.LogDirectories;
@@ -100,7 +101,7 @@ class StalledDirectoryFetchTest {
                         _ -> config);
         for (int i = 0; i < PARTITIONS; i++) {
             var log = logs.create(new TopicPartition(TOPIC, i), TOPIC_ID, config);
-            var partition = new Partition(ReplicaContext.standalone(BROKER, clock), log);
+            var partition = new Partition(StandaloneBroker.context(BROKER, clock), log);
             partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
             partition.append(batch("x".repeat(200)), AppendOrigin.CLIENT, true);
             partitions.add(partition);
@@ -241,7 +242,13 @@ class StalledDirectoryFetchTest {
     private void submit(FetchRequest request) {
         loop.execute(() ->
                 fetches.fetch(
-                        request, (short) 12, FetchAuthorization.ALLOW_ALL, loop, responses::add));
+                        request,
+                        (short) 12,
+                        FetchAuthorization.ALLOW_ALL,
+                        FetchAdmission.UNLIMITED,
+                        null,
+                        loop,
+                        responses::add));
     }
 
     private List<Integer> partitionsWithRecords() {

@@ -98,7 +98,9 @@ class FollowersTest {
                             proposals.add(proposal);
                             callbacks.add(callback);
                         },
-                        () -> LAG_MS);
+                        () -> LAG_MS,
+                        new BrokerMeters(clock),
+                        RemoteTier.NONE);
         meters = context.meters();
         return new Partition(context, log);
     }
@@ -199,7 +201,7 @@ class FollowersTest {
     void countsIsrExpandsShrinksAndFailedUpdates() {
         partition.apply(state(0, List.of(BROKER, 2)));
         fetch(3, 0);
-        callbacks.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
+        callbacks.removeFirst().accept(failed(ErrorCode.INELIGIBLE_REPLICA));
         assertThat(meters.failedIsrUpdates().count()).isEqualTo(1);
 
         fetch(3, 0);
@@ -421,7 +423,7 @@ class FollowersTest {
         fenced.add(2);
         assertThat(highWatermark()).isZero();
 
-        callbacks.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
+        callbacks.removeFirst().accept(failed(ErrorCode.INELIGIBLE_REPLICA));
 
         assertThat(leading().maximalIsr()).containsExactly(BROKER);
         assertThat(highWatermark()).isEqualTo(1);
@@ -432,7 +434,7 @@ class FollowersTest {
     void retriesProposalLaterAfterInconclusiveResponse() {
         partition.apply(state(0, List.of(BROKER)));
         fetch(2, 0);
-        callbacks.removeFirst().accept(Result.failed(ErrorCode.INVALID_UPDATE_VERSION));
+        callbacks.removeFirst().accept(failed(ErrorCode.INVALID_UPDATE_VERSION));
         fetch(3, 0);
         assertThat(proposals).hasSize(1);
         assertThat(leading().maximalIsr()).containsExactly(BROKER, 2);
@@ -452,7 +454,7 @@ class FollowersTest {
         partition.apply(state(0, List.of(BROKER)));
         fetch(2, 0);
 
-        callbacks.removeFirst().accept(Result.failed(ErrorCode.UNKNOWN_SERVER_ERROR));
+        callbacks.removeFirst().accept(failed(ErrorCode.UNKNOWN_SERVER_ERROR));
 
         assertThat(proposals).hasSize(2);
     }
@@ -559,7 +561,7 @@ class FollowersTest {
         assertThat(proposals).singleElement().matches(Proposal::handsOver);
         assertThat(replicated).containsExactly(ErrorCode.NONE);
 
-        callbacks.removeFirst().accept(Result.failed(ErrorCode.NEW_LEADER_ELECTED));
+        callbacks.removeFirst().accept(failed(ErrorCode.NEW_LEADER_ELECTED));
         assertThat(produce()).isEmpty();
         partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         assertThat(unreplicated).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -585,7 +587,7 @@ class FollowersTest {
         assertThat(held).isEmpty();
 
         fenced.add(2);
-        callbacks.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
+        callbacks.removeFirst().accept(failed(ErrorCode.INELIGIBLE_REPLICA));
         assertThat(held).containsExactly(ErrorCode.NONE);
     }
 
@@ -705,5 +707,9 @@ class FollowersTest {
         partition.apply(state(0, ALL));
 
         assertThat(produce()).isEmpty();
+    }
+
+    private static Result failed(ErrorCode error) {
+        return new Result(error, -1, -1, List.of());
     }
 }

@@ -66,7 +66,7 @@ public final class TestLogs implements AutoCloseable {
                 }
             };
 
-    private final ReplicaContext context = ReplicaContext.standalone(BROKER, clock);
+    private final ReplicaContext context = StandaloneBroker.context(BROKER, clock);
 
     public TestLogs(Path path) {
         this(path, new RealDisk());

@@ -1,12 +1,14 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.BrokerStates;
 import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.IsrProposals.Member;
 import dev.odradek.broker.partition.IsrProposals.Proposal;
 import dev.odradek.broker.partition.IsrProposals.Result;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogConfig;
@@ -80,7 +82,9 @@ final class IsrSchedule {
                         clock,
                         new Registrations(),
                         this::onProposal,
-                        () -> LAG_MS);
+                        () -> LAG_MS,
+                        new BrokerMeters(clock),
+                        RemoteTier.NONE);
         leader =
                 new Partition(
                         context,

@@ -2,6 +2,7 @@ package dev.odradek.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Leadership;
@@ -395,6 +396,8 @@ class ReplicationTest {
                                 request,
                                 (short) 17,
                                 FetchAuthorization.ALLOW_ALL,
+                                FetchAdmission.UNLIMITED,
+                                null,
                                 leader.loop,
                                 response ->
                                         errors.add(
@@ -445,6 +448,8 @@ class ReplicationTest {
                             request,
                             (short) 17,
                             FetchAuthorization.ALLOW_ALL,
+                            FetchAdmission.UNLIMITED,
+                            null,
                             follower.loop,
                             _ -> {});
         });

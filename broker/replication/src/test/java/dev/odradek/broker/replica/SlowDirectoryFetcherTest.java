@@ -9,8 +9,8 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.broker.fetch.PipelineTags.Receipt;
 import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.ReplicationThrottle;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.FlushConfig;
 import dev.odradek.log.LogConfig;
@@ -101,7 +101,7 @@ class SlowDirectoryFetcherTest {
             var id = new TopicPartition("orders", partitions.size());
             partitions.add(
                     new Partition(
-                            ReplicaContext.standalone(2, clock),
+                            StandaloneBroker.context(2, clock),
                             logs.create(id, TOPIC_ID, config, new Uuid(31, directory))));
         }
     }

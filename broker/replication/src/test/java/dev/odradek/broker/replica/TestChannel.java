@@ -1,6 +1,7 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
@@ -172,6 +173,8 @@ final class TestChannel implements PeerChannel {
                             fetch,
                             FETCH_VERSION,
                             FetchAuthorization.ALLOW_ALL,
+                            FetchAdmission.UNLIMITED,
+                            null,
                             to.loop,
                             response -> {
                                 buffer(exchange, response);

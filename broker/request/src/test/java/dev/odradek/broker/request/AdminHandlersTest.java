@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.admin.ClusterConfigRules;
 import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.TestConnection;
@@ -305,7 +306,9 @@ class AdminHandlersTest {
 
     @Test
     void controllerConfigRulesFollowSettingDefinitions() {
-        var rules = new ClusterConfigRules(() -> config);
+        var rules =
+                new ClusterConfigRules(
+                        () -> config, StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue());
         var topic = ConfigResource.topic("t");
 
         assertThat(rules.staticMinInsyncReplicas()).isEqualTo(2);
@@ -366,7 +369,9 @@ class AdminHandlersTest {
     }
 
     private @Nullable String validationError(ConfigResource resource, String name, String value) {
-        var rules = new ClusterConfigRules(() -> config);
+        var rules =
+                new ClusterConfigRules(
+                        () -> config, StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue());
         return rules.validate(resource, Map.of(name, value), Map.of()).message();
     }
 }

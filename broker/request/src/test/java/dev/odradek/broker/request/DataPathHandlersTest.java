@@ -20,7 +20,7 @@ import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
-import dev.odradek.broker.partition.ReplicaContext;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.broker.request.cluster.DescribeTopicPartitionsHandler;
@@ -122,7 +122,8 @@ class DataPathHandlersTest {
                         new BatchAppender(
                                 logs.clock(), UnpooledByteBufAllocator.DEFAULT, () -> true),
                         new CurrentLeaders(cluster.view(), directory),
-                        verifier);
+                        verifier,
+                        null);
     }
 
     @AfterEach
@@ -573,7 +574,7 @@ class DataPathHandlersTest {
         var partitions = new Partitions();
         Partition internal =
                 new Partition(
-                        ReplicaContext.standalone(BROKER, logs.clock()),
+                        StandaloneBroker.context(BROKER, logs.clock()),
                         logs.logs.create(
                                 new dev.odradek.wire.TopicPartition("__consumer_offsets", 0),
                                 id,
@@ -587,7 +588,8 @@ class DataPathHandlersTest {
                         new BatchAppender(
                                 logs.clock(), UnpooledByteBufAllocator.DEFAULT, () -> true),
                         new CurrentLeaders(cluster.view(), here),
-                        verifier);
+                        verifier,
+                        null);
 
         var response = only(call(handler, 9, request(ALL, "__consumer_offsets", 0, batch("a"))));
 

@@ -95,11 +95,6 @@ public final class Mirror implements AutoCloseable {
         return obstacles.values().stream().flatMap(each -> each.keySet().stream()).toList();
     }
 
-    /// Returns the time at which the latest copied group offsets were read from the source, or -1.
-    public long groupsCopiedMs() {
-        return groups == null ? TopicMirror.NEVER : groups.copiedMs();
-    }
-
     private List<String> topicObstacles() {
         return Stream.concat(
                         topics.obstacles().stream(), topics.skipped().stream().map(Mirror::skipped))

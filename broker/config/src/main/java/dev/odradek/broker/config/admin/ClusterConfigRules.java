@@ -12,7 +12,6 @@ import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.OwnBalancerSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.config.table.Settings;
-import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.BalancerConfig;
 import dev.odradek.controller.spi.ConfigRules;
@@ -37,11 +36,6 @@ public final class ClusterConfigRules implements ConfigRules {
     /// The balancer's settings, with the values that they were parsed from.
     private record ParsedBalancer(
             BrokerConfig node, Map<String, String> stored, BalancerConfig config) {}
-
-    /// Creates the rules for a node that has only the built-in task assignor.
-    public ClusterConfigRules(Supplier<BrokerConfig> node) {
-        this(node, StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue());
-    }
 
     /// @param node supplies the current configuration of this node; called from any thread
     /// @param taskAssignors the names that the assignors of `group.streams.assignors` report

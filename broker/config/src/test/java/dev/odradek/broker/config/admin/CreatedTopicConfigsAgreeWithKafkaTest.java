@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.StartTest;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
 import java.util.List;
@@ -63,7 +64,11 @@ class CreatedTopicConfigsAgreeWithKafkaTest {
                                         ConfigResource.broker(config.nodeId()),
                                         TreePMap.from(brokerOverrides)));
         Map<String, List<Object>> ours = new TreeMap<>();
-        for (var each : new ClusterConfigRules(() -> config).topicConfigs(configs, own)) {
+        for (var each :
+                new ClusterConfigRules(
+                                () -> config,
+                                StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue())
+                        .topicConfigs(configs, own)) {
             ours.put(each.name(), List.of(String.valueOf(each.value()), each.source()));
         }
 

@@ -45,10 +45,6 @@ public final class ConnectionAdmission {
         limits = changed;
     }
 
-    synchronized int total() {
-        return total;
-    }
-
     /// Counts an accepted connection. A rejected connection also counts until [#onClosed] is
     /// called.
     public synchronized Decision admit(ListenerBinding listener, InetAddress ip) {

@@ -1,10 +1,12 @@
 package dev.odradek.broker.net.listener;
 
+import static dev.odradek.broker.net.NetworkConfigs.withIdleMs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.NetworkConfig;
+import dev.odradek.broker.net.NetworkConfigs;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.net.StubHandler;
 import dev.odradek.broker.net.TestNode;
@@ -98,7 +100,7 @@ class ConnectionLimitsTest {
         var limits =
                 new ConnectionLimits(
                         2, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
-        try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
+        try (var node = new TestNode(NetworkConfigs.defaults(), limits, METADATA)) {
             RawClient first = node.client();
             RawClient second = node.client();
             roundTrip(first);
@@ -119,7 +121,7 @@ class ConnectionLimitsTest {
         var limits =
                 new ConnectionLimits(
                         2, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
-        try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
+        try (var node = new TestNode(NetworkConfigs.defaults(), limits, METADATA)) {
             RawClient older = node.client();
             roundTrip(older);
             node.clock.advance(Duration.ofSeconds(1));
@@ -139,7 +141,7 @@ class ConnectionLimitsTest {
         var limits =
                 new ConnectionLimits(
                         1, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
-        try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
+        try (var node = new TestNode(NetworkConfigs.defaults(), limits, METADATA)) {
             RawClient controller = node.client("CONTROLLER");
             controllerRoundTrip(controller);
             node.clock.advance(Duration.ofSeconds(1));
@@ -165,7 +167,7 @@ class ConnectionLimitsTest {
                         UNLIMITED,
                         Map.of(),
                         Map.of("CLIENTS", new ConnectionLimits.Listener(1, UNLIMITED)));
-        try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
+        try (var node = new TestNode(NetworkConfigs.defaults(), limits, METADATA)) {
             roundTrip(node.client());
             RawClient second = node.client();
             second.send(Apis.METADATA, 9, 1, new MetadataRequest());
@@ -183,7 +185,7 @@ class ConnectionLimitsTest {
         var limits =
                 new ConnectionLimits(
                         UNLIMITED, 0, Map.of(here, 2), UNLIMITED, UNLIMITED, Map.of(), Map.of());
-        try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
+        try (var node = new TestNode(NetworkConfigs.defaults(), limits, METADATA)) {
             RawClient first = node.client();
             roundTrip(first);
             roundTrip(node.client());
@@ -201,7 +203,7 @@ class ConnectionLimitsTest {
         var limits =
                 new ConnectionLimits(
                         UNLIMITED, UNLIMITED, Map.of(), UNLIMITED, 2, Map.of(), Map.of());
-        try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
+        try (var node = new TestNode(NetworkConfigs.defaults(), limits, METADATA)) {
             roundTrip(node.client());
             roundTrip(node.client());
             assertThat(node.client().isClosedByNode()).isTrue();
@@ -216,7 +218,7 @@ class ConnectionLimitsTest {
         var limits =
                 new ConnectionLimits(
                         UNLIMITED, UNLIMITED, Map.of(), 2, UNLIMITED, Map.of(), Map.of());
-        try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
+        try (var node = new TestNode(NetworkConfigs.defaults(), limits, METADATA)) {
             roundTrip(node.client());
             roundTrip(node.client());
             RawClient third = node.client();
@@ -257,6 +259,6 @@ class ConnectionLimitsTest {
     }
 
     private static NetworkConfig idleAfter(long ms) {
-        return NetworkConfig.defaults().withIdleMs(ms);
+        return withIdleMs(NetworkConfigs.defaults(), ms);
     }
 }

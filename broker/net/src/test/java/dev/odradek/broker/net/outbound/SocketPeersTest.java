@@ -8,7 +8,7 @@ import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.fixture.CapturedLog;
-import dev.odradek.broker.net.NetworkConfig;
+import dev.odradek.broker.net.NetworkConfigs;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.net.TestNode;
 import dev.odradek.broker.net.listener.ConnectionLimits;
@@ -44,7 +44,8 @@ class SocketPeersTest {
     SocketPeersTest(boolean epoll) throws IOException {
         node =
                 new TestNode(
-                        NetworkConfig.defaults().withNativeTransport(epoll), ConnectionLimits.NONE);
+                        NetworkConfigs.defaults().withNativeTransport(epoll),
+                        ConnectionLimits.NONE);
         other = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
         other.setSoTimeout(10_000);
     }

@@ -13,7 +13,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.net.NetworkConfig;
+import dev.odradek.broker.net.NetworkConfigs;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.net.StubHandler;
 import dev.odradek.broker.net.TestNode;
@@ -81,7 +81,7 @@ class TlsConnectionsTest {
         TlsEngines engines = engines(ssl);
         node =
                 new TestNode(
-                        NetworkConfig.defaults(),
+                        NetworkConfigs.defaults(),
                         ConnectionLimits.NONE,
                         List.of(
                                 new ListenerBinding(

@@ -9,7 +9,7 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.net.NetworkConfig;
+import dev.odradek.broker.net.NetworkConfigs;
 import dev.odradek.broker.net.StubHandler;
 import dev.odradek.broker.net.TestNode;
 import dev.odradek.broker.net.listener.ConnectionLimits;
@@ -70,7 +70,7 @@ final class TlsTestServer implements AutoCloseable {
                 new ListenerBinding("SSL", "127.0.0.1", 0, ListenerRole.BROKER, false, engines);
         node =
                 new TestNode(
-                        NetworkConfig.defaults(),
+                        NetworkConfigs.defaults(),
                         ConnectionLimits.NONE,
                         List.of(binding),
                         new StubHandler<>(

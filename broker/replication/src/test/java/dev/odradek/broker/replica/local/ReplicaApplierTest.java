@@ -6,8 +6,8 @@ import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
-import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.Replicator;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.TestTiering;
 import dev.odradek.broker.partition.TopicMeters;
@@ -86,7 +86,7 @@ class ReplicaApplierTest {
         logs = new TestLogs(directories, new RealDisk(), null);
         applier =
                 new ReplicaApplier(
-                        ReplicaContext.standalone(BROKER, logs.clock()),
+                        StandaloneBroker.context(BROKER, logs.clock()),
                         new Replicator() {
                             @Override
                             public void follow(Partition partition) {

@@ -6,7 +6,6 @@ import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.partition.BrokerMeters;
-import dev.odradek.broker.partition.BrokerStates;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteLookups;
 import dev.odradek.broker.partition.RemoteReader;
@@ -14,6 +13,7 @@ import dev.odradek.broker.partition.RemoteRestorer;
 import dev.odradek.broker.partition.RemoteStatus;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.ReplicaContext;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.TestTiering;
 import dev.odradek.controller.config.ConfigControl;
@@ -59,7 +59,7 @@ class RestoreHoldsTest {
                 new ReplicaContext(
                         BROKER,
                         logs.clock(),
-                        BrokerStates.NONE,
+                        StandaloneBroker.NO_PEERS,
                         (_, _) -> {},
                         () -> Long.MAX_VALUE,
                         new BrokerMeters(logs.clock()),

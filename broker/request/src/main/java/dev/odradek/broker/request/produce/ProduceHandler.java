@@ -64,16 +64,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     private final TransactionalProduce transactions;
     private final @Nullable ValidatedProduce schemas;
 
-    public ProduceHandler(
-            PartitionLookup lookup,
-            BatchAppender appender,
-            CurrentLeaders leaders,
-            TransactionVerifier verifier) {
-        this(lookup, appender, leaders, verifier, null);
-    }
-
     /// @param validator null on a broker without a schema registry
-    ProduceHandler(
+    public ProduceHandler(
             PartitionLookup lookup,
             BatchAppender appender,
             CurrentLeaders leaders,

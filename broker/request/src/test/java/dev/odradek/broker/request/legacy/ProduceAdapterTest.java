@@ -295,7 +295,8 @@ class ProduceAdapterTest {
                 lookup,
                 new BatchAppender(logs.clock(), UnpooledByteBufAllocator.DEFAULT, () -> true),
                 new CurrentLeaders(cluster.view(), lookup),
-                new ScriptedCoordinator().verifier(cluster, tasks, new SimClock(), Map.of()));
+                new ScriptedCoordinator().verifier(cluster, tasks, new SimClock(), Map.of()),
+                null);
     }
 
     private static final class TickingClock implements Clock {

@@ -15,7 +15,7 @@ import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
-import dev.odradek.broker.partition.ReplicaContext;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.log.LogConfig;
@@ -133,7 +133,7 @@ class LogHandlersTest {
                         new dev.odradek.wire.TopicPartition("compacted", 0),
                         COMPACTED_ID,
                         compacts);
-        var compacted = new Partition(ReplicaContext.standalone(BROKER, logs.clock()), log);
+        var compacted = new Partition(StandaloneBroker.context(BROKER, logs.clock()), log);
         compacted.apply(registration(BROKER, 0, List.of(1), List.of(1)));
         partitions.add(compacted);
 

@@ -85,7 +85,8 @@ class TransactionalProduceTest {
                 lookup,
                 new BatchAppender(logs.clock(), UnpooledByteBufAllocator.DEFAULT, () -> true),
                 new CurrentLeaders(cluster.view(), lookup),
-                coordinator.verifier(cluster, tasks, clock, settings));
+                coordinator.verifier(cluster, tasks, clock, settings),
+                null);
     }
 
     private static ByteBuf batch(long producerId, int epoch, int sequence) {

@@ -19,7 +19,7 @@ import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
-import dev.odradek.broker.partition.ReplicaContext;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.broker.request.ScriptedCoordinator;
@@ -116,7 +116,7 @@ class TransactionMarkersTest {
         partitions.add(followed);
         offsets =
                 new Partition(
-                        ReplicaContext.standalone(BROKER, logs.clock()),
+                        StandaloneBroker.context(BROKER, logs.clock()),
                         logs.logs.create(GROUPS, GROUPS_ID, LogConfig.defaults()));
         partitions.add(offsets);
         lead(0);

@@ -42,11 +42,7 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
     ///
     /// @param createsTopics whether a topic that a client names is created automatically on first
     ///   use
-    record Cluster(ClusterImage image, boolean createsTopics, ForeignRegistry registry) {
-        Cluster(ClusterImage image, boolean createsTopics) {
-            this(image, createsTopics, ForeignRegistry.NONE);
-        }
-    }
+    record Cluster(ClusterImage image, boolean createsTopics, ForeignRegistry registry) {}
 
     CheckedRequest(
             Api<Q, R> api,

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// @param request the full request context; null if the authorizer does not need it
 public record Client(
         Principal principal, InetAddress address, ApiKey api, @Nullable RequestContext request) {
-    Client(Principal principal, InetAddress address, ApiKey api) {
-        this(principal, address, api, null);
-    }
 
     /// Returns the client that sent a request.
     public static Client of(RequestContext request, ApiKey api) {

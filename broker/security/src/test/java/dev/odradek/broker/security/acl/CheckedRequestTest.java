@@ -2,6 +2,7 @@ package dev.odradek.broker.security.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.config.ForeignRegistry;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ClusterImage;
@@ -72,8 +73,10 @@ class CheckedRequestTest {
                         new Client(
                                 Principal.ANONYMOUS,
                                 InetAddress.getLoopbackAddress(),
-                                ApiKey.DESCRIBE_GROUPS),
-                        new CheckedRequest.Cluster(ClusterImage.EMPTY, false));
+                                ApiKey.DESCRIBE_GROUPS,
+                                null),
+                        new CheckedRequest.Cluster(
+                                ClusterImage.EMPTY, false, ForeignRegistry.NONE));
 
         checked.check(Rules.of(ListenerRole.BROKER, Apis.DESCRIBE_GROUPS));
 
@@ -92,8 +95,8 @@ class CheckedRequestTest {
                         (short) version,
                         request,
                         DENY_ALL,
-                        new Client(ANN, InetAddress.getLoopbackAddress(), api.key()),
-                        new CheckedRequest.Cluster(image, false));
+                        new Client(ANN, InetAddress.getLoopbackAddress(), api.key(), null),
+                        new CheckedRequest.Cluster(image, false, ForeignRegistry.NONE));
         checked.check(Rules.of(role, api));
         return checked;
     }

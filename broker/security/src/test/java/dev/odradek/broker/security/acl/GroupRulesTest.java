@@ -59,7 +59,8 @@ class GroupRulesTest {
                         new Client(
                                 Principal.ANONYMOUS,
                                 InetAddress.getLoopbackAddress(),
-                                Apis.JOIN_GROUP.key()),
+                                Apis.JOIN_GROUP.key(),
+                                null),
                         new CheckedRequest.Cluster(
                                 ClusterImage.EMPTY,
                                 false,

@@ -4,6 +4,7 @@ import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.config.ForeignRegistry;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.controller.config.ConfigControl;
 import dev.odradek.metadata.AclOperation;
@@ -63,7 +64,8 @@ class MirrorPermissionsTest {
     /// Returns whether the request, or a part of it, reaches its handler.
     private <Q extends Message, R extends Message> boolean passes(
             Allowing user, ListenerRole role, Api<Q, R> api, int version, Q request) {
-        var client = new Client(Principal.ANONYMOUS, InetAddress.getLoopbackAddress(), api.key());
+        var client =
+                new Client(Principal.ANONYMOUS, InetAddress.getLoopbackAddress(), api.key(), null);
         var checked =
                 new CheckedRequest<>(
                         api,
@@ -71,7 +73,7 @@ class MirrorPermissionsTest {
                         request,
                         user,
                         client,
-                        new CheckedRequest.Cluster(image, false));
+                        new CheckedRequest.Cluster(image, false, ForeignRegistry.NONE));
         checked.check(Rules.of(role, api));
         return checked.errorResponse() == null;
     }

@@ -254,7 +254,8 @@ class StandardAuthorizerAgreesWithKafkaTest {
                     new Client(
                             principal,
                             InetAddress.ofLiteral(oneOf(ADDRESSES, random)),
-                            ApiKey.LIST_OFFSETS);
+                            ApiKey.LIST_OFFSETS,
+                            null);
             var action =
                     new Action(
                             operation(random, AclOperation.READ),

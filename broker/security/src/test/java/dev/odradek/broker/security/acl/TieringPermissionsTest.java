@@ -2,6 +2,7 @@ package dev.odradek.broker.security.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.config.ForeignRegistry;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ClusterImage;
@@ -61,8 +62,12 @@ class TieringPermissionsTest {
                         request,
                         authorizer,
                         new Client(
-                                Principal.ANONYMOUS, InetAddress.getLoopbackAddress(), api.key()),
-                        new CheckedRequest.Cluster(ClusterImage.EMPTY, false));
+                                Principal.ANONYMOUS,
+                                InetAddress.getLoopbackAddress(),
+                                api.key(),
+                                null),
+                        new CheckedRequest.Cluster(
+                                ClusterImage.EMPTY, false, ForeignRegistry.NONE));
         checked.check(Rules.of(role, api));
         return checked;
     }

@@ -42,7 +42,9 @@ class PasswordLoginTest {
     }
 
     private PasswordLogin scram(long reauthMs) {
-        var server = new ScramServer(SHA, users::get, "cluster", new Random(1));
+        var server =
+                new ScramServer(
+                        SHA, users::get, ScramServer.NO_TOKENS, "cluster", new Random(1), false);
         return logins(SHA.mechanismName(), server, reauthMs).getFirst();
     }
 

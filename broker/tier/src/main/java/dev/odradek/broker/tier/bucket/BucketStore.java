@@ -222,12 +222,6 @@ public final class BucketStore implements SegmentStore {
     }
 
     /// Lists the segments under a prefix, in any order. Ignores objects that are not in the layout.
-    public void forEachSegment(String prefix, Consumer<ListedSegment> action)
-            throws StoreException {
-        forEachSegment(prefix, action, _ -> {});
-    }
-
-    /// Like [#forEachSegment(String, Consumer)].
     ///
     /// @param onMarked receives the IDs of the segments that have a [#markedLogStart]
     public void forEachSegment(

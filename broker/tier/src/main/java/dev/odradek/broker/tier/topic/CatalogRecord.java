@@ -16,19 +16,6 @@ public sealed interface CatalogRecord {
     /// describes an impossible transition has no effect.
     RemoteSegments applyTo(RemoteSegments segments);
 
-    /// Returns the record that announces the state of a segment.
-    static CatalogRecord of(RemoteSegment segment) {
-        return segment.state() == SegmentState.COPY_STARTED
-                ? new SegmentAdded(segment)
-                : new SegmentUpdated(
-                        segment.partition(),
-                        segment.id(),
-                        segment.state(),
-                        segment.customMetadata(),
-                        segment.brokerId(),
-                        segment.eventTimestampMs());
-    }
-
     /// A copy has started.
     record SegmentAdded(RemoteSegment segment) implements CatalogRecord {
         @Override

@@ -143,7 +143,7 @@ class AivenPluginTest {
             local.assertStored(store, stored);
             local.assertRange(store, stored, sizeBytes / 2 - 5, 10, Unpooled.buffer());
             var listed = new ArrayList<ListedSegment>();
-            store.forEachSegment(store.keyPrefix(), listed::add);
+            store.forEachSegment(store.keyPrefix(), listed::add, _ -> {});
             assertThat(listed).hasSize(1);
             assertThat(
                             store.describe(store.keyPrefix(), listed.getFirst())
@@ -167,7 +167,7 @@ class AivenPluginTest {
                     .isEqualTo(local.bytes());
             plugin.deleteLogSegmentData(toKafka(stored));
             var listed = new ArrayList<ListedSegment>();
-            store.forEachSegment(store.keyPrefix(), listed::add);
+            store.forEachSegment(store.keyPrefix(), listed::add, _ -> {});
             assertThat(listed).isEmpty();
         }
     }
@@ -183,7 +183,7 @@ class AivenPluginTest {
                 RemoteStorageManager plugin = plugin(config)) {
             owner.copy(local.segment(), local);
             var listed = new ArrayList<ListedSegment>();
-            store.forEachSegment(owner.keyPrefix(), listed::add);
+            store.forEachSegment(owner.keyPrefix(), listed::add, _ -> {});
             RemoteSegment found = store.describe(owner.keyPrefix(), listed.getFirst());
 
             RemoteSegment borrowed = Ownership.BORROWED.applyTo(found);

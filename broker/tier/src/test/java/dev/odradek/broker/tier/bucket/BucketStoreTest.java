@@ -357,7 +357,7 @@ class BucketStoreTest {
         objects.objects.put("a/other-cluster/" + objects.objects.lastKey(), new byte[0]);
 
         var listed = new ArrayList<ListedSegment>();
-        store.forEachSegment("a/", listed::add);
+        store.forEachSegment("a/", listed::add, _ -> {});
 
         assertThat(listed).extracting(ListedSegment::startOffset).containsExactly(9L, 100L, 20L);
         assertThat(listed).extracting(ListedSegment::isComplete).containsExactly(true, true, false);

@@ -30,7 +30,7 @@ class ProbeObjectTest {
         probe.read();
         assertThat(objects.objects).containsKey("secret/" + probe.name());
         var segments = new ArrayList<ListedSegment>();
-        store.forEachSegment("secret/", segments::add);
+        store.forEachSegment("secret/", segments::add, _ -> {});
         assertThat(segments).isEmpty();
 
         probe.delete();

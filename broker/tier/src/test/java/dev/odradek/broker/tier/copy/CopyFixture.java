@@ -14,9 +14,11 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.BrokerStates;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.Replicator;
 import dev.odradek.broker.partition.TestLogs;
@@ -151,7 +153,15 @@ final class CopyFixture {
                         new Random(2),
                         LogDirectorySettings.defaults(List.of(DATA), null, -1),
                         _ -> LogConfig.defaults());
-        var replicas = new ReplicaContext(1, clock, new OtherBroker(), (_, _) -> {}, () -> 30_000);
+        var replicas =
+                new ReplicaContext(
+                        1,
+                        clock,
+                        new OtherBroker(),
+                        (_, _) -> {},
+                        () -> 30_000,
+                        new BrokerMeters(clock),
+                        RemoteTier.NONE);
         var applier =
                 new ReplicaApplier(
                         replicas,

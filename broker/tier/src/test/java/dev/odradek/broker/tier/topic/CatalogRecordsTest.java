@@ -119,7 +119,7 @@ class CatalogRecordsTest {
                                             theirs.brokerId()));
 
             assertThat(CatalogRecords.encode(segment)).isEqualTo(expected);
-            assertThat(decode(expected)).isEqualTo(CatalogRecord.of(segment));
+            assertThat(decode(expected)).isEqualTo(recordOf(segment));
         }
     }
 
@@ -204,5 +204,18 @@ class CatalogRecordsTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> CatalogRecords.encode(withoutEpochs))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /// Returns the record that announces the state of a segment.
+    private static CatalogRecord recordOf(RemoteSegment segment) {
+        return segment.state() == SegmentState.COPY_STARTED
+                ? new CatalogRecord.SegmentAdded(segment)
+                : new CatalogRecord.SegmentUpdated(
+                        segment.partition(),
+                        segment.id(),
+                        segment.state(),
+                        segment.customMetadata(),
+                        segment.brokerId(),
+                        segment.eventTimestampMs());
     }
 }

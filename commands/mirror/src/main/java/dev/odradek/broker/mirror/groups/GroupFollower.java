@@ -41,7 +41,6 @@ public final class GroupFollower {
     private @Nullable GroupRound pending;
     private List<String> leftOut = List.of();
     private long readMs;
-    private long copiedMs = TopicMirror.NEVER;
 
     public GroupFollower(
             RemoteCluster source,
@@ -54,12 +53,6 @@ public final class GroupFollower {
         this.clock = clock;
         this.pattern = pattern;
         this.topics = topics;
-    }
-
-    /// Returns the time at which the latest committed group offsets were read from the source, or
-    /// -1.
-    public long copiedMs() {
-        return copiedMs;
     }
 
     /// Commits the pending snapshot of group offsets if the mirrors have reached it, or reads a new
@@ -162,7 +155,6 @@ public final class GroupFollower {
                     return round.commit(target);
                 })
                 .thenApply(problems -> {
-                    copiedMs = readMs;
                     leftOut = Stream.concat(unreadable.stream(), problems.stream()).toList();
                     return leftOut;
                 });

@@ -52,12 +52,6 @@ public final class ScramServer implements ServerMechanism {
     /// @param expiresMs the expiry time in ms since the epoch, or [Accepted#NEVER]
     record Account(ScramCredential credential, Principal principal, long expiresMs) {}
 
-    /// Creates a server without delegation tokens and old clients.
-    public ScramServer(
-            ScramMechanism mechanism, Users users, String clusterId, RandomGenerator random) {
-        this(mechanism, users, NO_TOKENS, clusterId, random, false);
-    }
-
     /// Creates a server that authenticates users and delegation tokens.
     ///
     /// @param clusterId the HMAC key from which the fake credentials of unknown users are derived

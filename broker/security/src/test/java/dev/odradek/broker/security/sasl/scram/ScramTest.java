@@ -56,8 +56,10 @@ class ScramTest {
         return new ScramServer(
                 ScramMechanism.SHA_256,
                 user -> user.equals("user") ? pencil : null,
+                ScramServer.NO_TOKENS,
                 "cluster",
-                new Random(1))
+                new Random(1),
+                false)
         .new Exchange(SERVER_NONCE);
     }
 
@@ -242,8 +244,10 @@ class ScramTest {
                     new ScramServer(
                                     mechanism,
                                     user -> user.equals(name) ? credential : null,
+                                    ScramServer.NO_TOKENS,
                                     "cluster",
-                                    new Random(1))
+                                    new Random(1),
+                                    false)
                             .begin();
             var client = new ScramSaslClient(toKafka(mechanism), credentialsHandler(name));
 
