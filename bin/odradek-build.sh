@@ -145,7 +145,7 @@ odradek_create_caches() {
   if [ -t 1 ]; then printf 'Creating AOT caches for faster startup'; else echo "Creating AOT caches for faster startup"; fi
   [ $node = true ] && odradek_train "$broker_folder/odradek.aot"
   [ $tool = true ] && odradek_train "$tools_folder/tools.aot" "$home/bin/kafka-run-class.sh" \
-    "-XX:AOTCacheOutput=$tools_folder/tools.aot.new" dev.odradek.tools.TrainingRun
+    "-XX:AOTCacheOutput=$tools_folder/tools.aot.new" dev.odradek.tools.ToolsTrainingRun
   [ -t 1 ] && printf '\r\033[K'
   [ "${3:-}" = locked ] || exec 8>&-
 }

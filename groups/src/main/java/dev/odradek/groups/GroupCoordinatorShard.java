@@ -23,8 +23,8 @@ import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.share.ShareGroups;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.groups.streams.InitialDelayTimer;
-import dev.odradek.groups.streams.InternalTopics;
 import dev.odradek.groups.streams.StreamsGroups;
+import dev.odradek.groups.streams.StreamsTopicCreator;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.GroupMetadataKey;
@@ -74,7 +74,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
             ShardContext context,
             ConsumerGroups.Dependencies dependencies,
             ShareStates shareStates,
-            InternalTopics internalTopics,
+            StreamsTopicCreator internalTopics,
             Supplier<String> memberIdSuffix,
             ObjIntConsumer<GroupEvent> events) {
         UndoLog undo = context.undo();

@@ -2,7 +2,7 @@ package dev.odradek.log;
 
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.Segment;
-import dev.odradek.log.verify.OpenTransactions;
+import dev.odradek.log.verify.TransactionTracker;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -21,7 +21,7 @@ public final class LogCopy implements AutoCloseable {
     private final LogState state;
     private final PartitionLog.Checkpoints checkpoints;
     private final SegmentReplacement replacement;
-    private final OpenTransactions transactions = new OpenTransactions();
+    private final TransactionTracker transactions = new TransactionTracker();
     private final long startMs;
     private @Nullable Segment current;
     // The base offset of the first segment that stays, or -1 until the active segment is reached.

@@ -7,8 +7,8 @@ import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.verify.AbortIndexAudit;
-import dev.odradek.log.verify.OpenTransactions;
-import dev.odradek.log.verify.OpenTransactions.Open;
+import dev.odradek.log.verify.TransactionTracker;
+import dev.odradek.log.verify.TransactionTracker.Open;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.ControlRecords;
 import dev.odradek.wire.record.EndTxnMarker;
@@ -43,7 +43,7 @@ final class LostMarkers {
     private final Segment damaged;
     private final DamagedRange range;
     private final Patch.Piece.GivenUp lost;
-    private final OpenTransactions transactions;
+    private final TransactionTracker transactions;
     private long timestampMs;
 
     /// @param transactions the state at the segment's base offset
@@ -52,7 +52,7 @@ final class LostMarkers {
             Segment damaged,
             DamagedRange range,
             Patch.Piece.GivenUp lost,
-            OpenTransactions transactions) {
+            TransactionTracker transactions) {
         this.state = state;
         this.damaged = damaged;
         this.range = range;

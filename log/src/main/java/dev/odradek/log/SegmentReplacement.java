@@ -4,7 +4,7 @@ import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.log.index.CorruptIndexException;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.Segment;
-import dev.odradek.log.verify.OpenTransactions;
+import dev.odradek.log.verify.TransactionTracker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class SegmentReplacement implements AutoCloseable {
     boolean add(
             Segment original,
             List<Patch> patches,
-            @Nullable OpenTransactions transactions,
+            @Nullable TransactionTracker transactions,
             BooleanSupplier isCanceled)
             throws IOException {
         hasNames = hasNames || swap.begin();

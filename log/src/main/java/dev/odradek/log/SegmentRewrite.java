@@ -10,8 +10,8 @@ import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.verify.AbortIndexAudit;
 import dev.odradek.log.verify.BatchInspection;
 import dev.odradek.log.verify.BatchVisitor;
-import dev.odradek.log.verify.OpenTransactions;
 import dev.odradek.log.verify.SegmentExtent;
+import dev.odradek.log.verify.TransactionTracker;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +44,8 @@ final class SegmentRewrite {
 
     /// @param transactions the state at the base offset, or null to find it in the log; advanced
     /// @return whether the copy is intact and durable
-    boolean write(List<Patch> patches, @Nullable OpenTransactions transactions) throws IOException {
+    boolean write(List<Patch> patches, @Nullable TransactionTracker transactions)
+            throws IOException {
         try (DiskFile target = disk.open(copy.logFile(), Disk.Access.UPDATE)) {
             copyWith(patches, target);
             if (!inspect(target, this::index)) {
@@ -153,7 +154,7 @@ final class SegmentRewrite {
         }
     }
 
-    private BatchVisitor abortIndexBuilder(@Nullable OpenTransactions known) throws IOException {
+    private BatchVisitor abortIndexBuilder(@Nullable TransactionTracker known) throws IOException {
         return new AbortIndexAudit(
                 disk,
                 damaged.transactionIndex().file(),
@@ -163,15 +164,15 @@ final class SegmentRewrite {
 
     /// Replays the batch headers from the last usable producer snapshot, which is normally the
     /// segment's own.
-    private OpenTransactions transactionsAtStart() throws IOException {
+    private TransactionTracker transactionsAtStart() throws IOException {
         SegmentList segments = state.segments;
         int own = Math.max(0, segments.floor(damaged.baseOffset()));
         int from = state.config.compaction().enabled() ? 0 : own;
-        OpenTransactions open = snapshotOf(segments.get(from));
+        TransactionTracker open = snapshotOf(segments.get(from));
         while (open == null && from > 0) {
             open = snapshotOf(segments.get(--from));
         }
-        open = open != null ? open : new OpenTransactions();
+        open = open != null ? open : new TransactionTracker();
         for (Segment earlier : segments.all().subList(from, own)) {
             try (var source = SegmentBytes.of(earlier);
                     BatchFileScan scan = earlier.scan(source.tolerant(), earlier.sizeBytes())) {
@@ -184,11 +185,11 @@ final class SegmentRewrite {
         return open;
     }
 
-    private @Nullable OpenTransactions snapshotOf(Segment segment) throws IOException {
+    private @Nullable TransactionTracker snapshotOf(Segment segment) throws IOException {
         long offset = segment.baseOffset();
         return state.config.compaction().enabled()
                 ? null
-                : OpenTransactions.ofSnapshot(
+                : TransactionTracker.ofSnapshot(
                         disk,
                         SegmentFiles.path(state.directory, offset, Kind.PRODUCER_SNAPSHOT),
                         offset);

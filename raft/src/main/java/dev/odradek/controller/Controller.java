@@ -10,7 +10,7 @@ import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.partition.HandoverControl;
 import dev.odradek.controller.recovery.UncleanRecovery;
-import dev.odradek.controller.spi.ConfigRules;
+import dev.odradek.controller.spi.ConfigDefinitions;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.ControllerSettings;
 import dev.odradek.controller.spi.MutationQuotas;
@@ -82,7 +82,7 @@ public final class Controller implements QuorumListener {
     private final Clock clock;
     private final Quorum quorum;
     private final ControllerSettings settings;
-    private final ConfigRules configs;
+    private final ConfigDefinitions configs;
     private final List<VersionedRecord> bootstrap;
     private final BrokerSessions sessions;
     private final Balancer balancer;
@@ -111,7 +111,7 @@ public final class Controller implements QuorumListener {
             Clock clock,
             Quorum quorum,
             ControllerSettings settings,
-            ConfigRules configs,
+            ConfigDefinitions configs,
             List<VersionedRecord> bootstrap,
             MutationQuotas mutations,
             RandomGenerator random) {

@@ -4,8 +4,8 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.controller.decision.BrokerFile;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.BalancerConfig;
+import dev.odradek.controller.spi.ConfigDefinitions;
 import dev.odradek.controller.spi.ConfigPolicy;
-import dev.odradek.controller.spi.ConfigRules;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.ControllerSettings;
 import dev.odradek.controller.spi.MutationQuotas;
@@ -609,7 +609,7 @@ public final class TestCluster {
 
     /// Config rules for three settings and those of the balancer. The value `bad` is always
     /// invalid.
-    static final class TestConfigs implements ConfigRules {
+    static final class TestConfigs implements ConfigDefinitions {
         private final Map<Map<String, String>, BalancerConfig> balancers = new HashMap<>();
         int minIsr = 1;
 

@@ -94,7 +94,7 @@ final class OdradekExtension
         var plan =
                 new ClusterPlan(
                         annotation.nodes(),
-                        Settings.parse("@WithOdradek", annotation.properties()),
+                        SettingsParser.parse("@WithOdradek", annotation.properties()),
                         annotation.storage(),
                         annotation.schemaRegistry());
         TestCluster cluster =
@@ -102,7 +102,7 @@ final class OdradekExtension
         try {
             for (Topic topic : annotation.topics()) {
                 Map<String, String> configs =
-                        Settings.parse("@Topic " + topic.name(), topic.configs());
+                        SettingsParser.parse("@Topic " + topic.name(), topic.configs());
                 cluster.ensureTopic(topic.name(), topic.partitions(), configs);
             }
             return new ClusterScope(element, cluster, annotation.shared());

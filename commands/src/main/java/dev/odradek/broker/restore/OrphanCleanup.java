@@ -4,7 +4,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.plugin.ClusterClient.RequestFailedException;
 import dev.odradek.broker.plugin.RestoreClient;
 import dev.odradek.broker.tier.store.Ownership;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.InternalTopics;
@@ -41,7 +41,7 @@ final class OrphanCleanup {
         var search = new OrphanSearch(client);
         List<RemoteSegment> all = new ArrayList<>();
         boolean isComplete = true;
-        for (PartitionId partition : recorded.partitions()) {
+        for (RemotePartitionId partition : recorded.partitions()) {
             try {
                 OrphanSearch.Orphans found = search.find(partition, recorded.of(partition));
                 print(partition, found);
@@ -73,7 +73,7 @@ final class OrphanCleanup {
         return segment.withState(SegmentState.DELETE_STARTED, segment.brokerId(), clock.wallMs());
     }
 
-    private void print(PartitionId partition, OrphanSearch.Orphans orphans) {
+    private void print(RemotePartitionId partition, OrphanSearch.Orphans orphans) {
         List<RemoteSegment> segments = orphans.segments();
         if (segments.isEmpty()) {
             return;

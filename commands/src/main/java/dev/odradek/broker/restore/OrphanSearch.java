@@ -6,7 +6,7 @@ import dev.odradek.broker.plugin.ClusterClient.RequestFailedException;
 import dev.odradek.broker.plugin.RestoreClient;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -35,7 +35,7 @@ final class OrphanSearch {
     }
 
     /// @throws RequestFailedException with the reason if that cannot be decided
-    Orphans find(PartitionId id, RemoteSegments segments) {
+    Orphans find(RemotePartitionId id, RemoteSegments segments) {
         // The list of topics omits those that the client may not describe, but this call fails.
         List<ClusterClient.Partition> ofName =
                 partitions.computeIfAbsent(id.topic(), name -> client.partitions(Set.of(name)));
@@ -83,7 +83,7 @@ final class OrphanSearch {
     }
 
     /// The result has the exact offsets of only those epochs that occur in the segments.
-    private TierCoverage leaderLog(PartitionId id, RemoteSegments segments) {
+    private TierCoverage leaderLog(RemotePartitionId id, RemoteSegments segments) {
         var bounding = new TreeSet<Integer>();
         for (RemoteSegment segment : segments.all()) {
             for (EpochEntry entry : segment.epochs()) {

@@ -6,7 +6,7 @@ import dev.odradek.broker.tier.restore.TopicPlan;
 import dev.odradek.broker.tier.store.Ownership;
 import dev.odradek.broker.tier.topic.CatalogRecord;
 import dev.odradek.broker.tier.topic.CatalogRecords;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -29,10 +29,10 @@ import java.util.stream.Stream;
 final class RecordedSegments {
     private final int metadataPartitions;
     private final Predicate<Uuid> topicIds;
-    private final Map<PartitionId, RemoteSegments> partitions = new HashMap<>();
+    private final Map<RemotePartitionId, RemoteSegments> partitions = new HashMap<>();
 
     /// The metadata partition with the existing records, which stay there if the topic grows.
-    private final Map<PartitionId, Integer> homes = new HashMap<>();
+    private final Map<RemotePartitionId, Integer> homes = new HashMap<>();
 
     private RecordedSegments(int metadataPartitions, Predicate<Uuid> topicIds) {
         this.metadataPartitions = metadataPartitions;
@@ -72,16 +72,16 @@ final class RecordedSegments {
     }
 
     /// Returns the partitions that have segments, ordered by name.
-    List<PartitionId> partitions() {
+    List<RemotePartitionId> partitions() {
         return partitions.keySet().stream()
                 .filter(each -> !of(each).isEmpty())
                 .sorted(
-                        Comparator.comparing(PartitionId::topicPartition)
-                                .thenComparing(PartitionId::topicId))
+                        Comparator.comparing(RemotePartitionId::topicPartition)
+                                .thenComparing(RemotePartitionId::topicId))
                 .toList();
     }
 
-    RemoteSegments of(PartitionId partition) {
+    RemoteSegments of(RemotePartitionId partition) {
         return partitions.getOrDefault(partition, RemoteSegments.EMPTY);
     }
 

@@ -1,7 +1,7 @@
 package dev.odradek.broker.verify;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.broker.verify.Finding.Kind;
+import dev.odradek.broker.verify.VerifyFinding.Kind;
 import dev.odradek.log.checkpoint.CleanShutdownMarker;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
@@ -25,14 +25,14 @@ import java.util.function.Predicate;
 final class DirectoryVerifier {
     private final Disk disk;
     private final Path directory;
-    private final Findings findings;
+    private final VerifyFindings findings;
     private final Map<OffsetCheckpoint, Map<TopicPartition, Long>> checkpoints =
             new EnumMap<>(OffsetCheckpoint.class);
     private final Map<TopicPartition, LogSummary> summaries;
     private final boolean isClean;
     private final boolean hasPageCache;
 
-    DirectoryVerifier(Disk disk, Path directory, Findings findings) {
+    DirectoryVerifier(Disk disk, Path directory, VerifyFindings findings) {
         this.disk = disk;
         this.directory = directory;
         this.findings = findings;
@@ -103,7 +103,7 @@ final class DirectoryVerifier {
     }
 
     private LogVerifier verifierOf(Path path, TopicPartition partition) {
-        Findings own = findings.of(partition);
+        VerifyFindings own = findings.of(partition);
         RecordedState state =
                 MetadataFiles.isMetadataLog(partition)
                         ? new MetadataFiles(disk, path, own).verify()

@@ -1,7 +1,7 @@
 package dev.odradek.broker.verify;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.broker.verify.Finding.Kind;
+import dev.odradek.broker.verify.VerifyFinding.Kind;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.epoch.LeaderEpochs;
@@ -39,7 +39,7 @@ final class LogVerifier {
     private final Disk disk;
     private final Path directory;
     private final RecordedState recorded;
-    private final Findings findings;
+    private final VerifyFindings findings;
     // The expected size of each `.log` file that exists, by base offset.
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
     // The base offsets of the missing segments for which there is an index or another record.
@@ -49,7 +49,7 @@ final class LogVerifier {
 
     private CrashWindow window;
 
-    LogVerifier(Disk disk, Path directory, RecordedState recorded, Findings findings) {
+    LogVerifier(Disk disk, Path directory, RecordedState recorded, VerifyFindings findings) {
         this.disk = disk;
         this.directory = directory;
         this.recorded = recorded;
@@ -101,7 +101,7 @@ final class LogVerifier {
         return segments.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    void verify(Progress progress) {
+    void verify(VerifyProgress progress) {
         findings.read(
                 directory.resolve(PartitionMetadata.FILE_NAME),
                 recorded.unlessCrashed(),
@@ -169,7 +169,7 @@ final class LogVerifier {
     }
 
     /// @return the offset up to which the segment's offsets are accounted for
-    private long inspect(SegmentExtent segment, RangeReport ranges, Progress progress)
+    private long inspect(SegmentExtent segment, RangeReport ranges, VerifyProgress progress)
             throws IOException {
         Indexes audited = recorded.isCompacted() ? Indexes.OF_COMPACTED_LOG : Indexes.ALL;
         var inspection =

@@ -1,7 +1,7 @@
 package dev.odradek.broker.verify;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.broker.verify.Finding.Kind;
+import dev.odradek.broker.verify.VerifyFinding.Kind;
 import dev.odradek.raft.store.FlushMark;
 import dev.odradek.raft.store.QuorumStateFile;
 import dev.odradek.raft.store.SnapshotName;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 
 /// Verifies the files that the metadata log has in addition to those of any log.
-record MetadataFiles(Disk disk, Path directory, Findings findings) {
+record MetadataFiles(Disk disk, Path directory, VerifyFindings findings) {
     static boolean isMetadataLog(TopicPartition partition) {
         return partition.equals(new TopicPartition(InternalTopics.CLUSTER_METADATA, 0));
     }

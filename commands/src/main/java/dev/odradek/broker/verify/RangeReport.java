@@ -2,7 +2,7 @@ package dev.odradek.broker.verify;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
-import dev.odradek.broker.verify.Finding.Kind;
+import dev.odradek.broker.verify.VerifyFinding.Kind;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.recover.CrashWindow;
 import dev.odradek.log.recover.Cut;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class RangeReport {
     private final Disk disk;
     private final CrashWindow window;
-    private final Findings findings;
+    private final VerifyFindings findings;
     private final boolean isMetadataLog;
     private final CutSurvey survey;
     private @Nullable Cut cut;
@@ -33,7 +33,7 @@ final class RangeReport {
             CrashWindow window,
             LeaderEpochs epochs,
             boolean isCompacted,
-            Findings findings) {
+            VerifyFindings findings) {
         this.disk = disk;
         this.window = window;
         this.findings = findings;

@@ -33,7 +33,7 @@ record RecordedState(
     }
 
     /// Returns the kind of finding for a fault that a crash could have caused.
-    Finding.Kind unlessCrashed() {
-        return isClean ? Finding.Kind.DAMAGE : Finding.Kind.NOTE;
+    VerifyFinding.Kind unlessCrashed() {
+        return isClean ? VerifyFinding.Kind.DAMAGE : VerifyFinding.Kind.NOTE;
     }
 }

@@ -30,21 +30,22 @@ public final class VerifyTool {
         NodeLog.install();
         // The report has everything that the readers of the files would log.
         NodeLog.toReceiver((_, _) -> {});
-        var progress = new Progress(Clock.system(), System.err, System.console() != null);
+        var progress = new VerifyProgress(Clock.system(), System.err, System.console() != null);
         System.exit(run(List.of(args), System.out, System.err, progress));
     }
 
     /// @return the exit status
-    static int run(List<String> args, PrintStream out, PrintStream err, Progress progress) {
+    static int run(List<String> args, PrintStream out, PrintStream err, VerifyProgress progress) {
         ArgumentParser parser = parser();
         try {
             Namespace options = parser.parseArgs(args.toArray(String[]::new));
-            Report report = verify(new RealDisk(), Target.of(options.getList("path")), progress);
+            VerifyReport report =
+                    verify(new RealDisk(), Target.of(options.getList("path")), progress);
             out.println(options.getBoolean("json") ? report.json() : report.text());
             return report.status();
         } catch (HelpScreenException _) {
             // The parser has already printed the help.
-            return Report.INTACT;
+            return VerifyReport.INTACT;
         } catch (ArgumentParserException e) {
             err.print(parser.formatUsage());
             err.println(e.getMessage());
@@ -53,9 +54,9 @@ public final class VerifyTool {
         } catch (RuntimeException | Error bug) {
             err.println(BugLog.message("verifying the directories"));
             bug.printStackTrace(err);
-            return Report.INCOMPLETE;
+            return VerifyReport.INCOMPLETE;
         }
-        return Report.USAGE_ERROR;
+        return VerifyReport.USAGE_ERROR;
     }
 
     private static ArgumentParser parser() {
@@ -75,9 +76,9 @@ public final class VerifyTool {
     }
 
     /// Reads all log directories at the same time, because each is usually a disk of its own.
-    private static Report verify(Disk disk, List<Target> targets, Progress progress) {
-        Queue<Finding> found = new ConcurrentLinkedQueue<>();
-        var findings = new Findings(found::add, null);
+    private static VerifyReport verify(Disk disk, List<Target> targets, VerifyProgress progress) {
+        Queue<VerifyFinding> found = new ConcurrentLinkedQueue<>();
+        var findings = new VerifyFindings(found::add, null);
         List<List<LogVerifier>> directories = new ArrayList<>();
         for (Target target : targets) {
             List<LogVerifier> logs =
@@ -98,11 +99,11 @@ public final class VerifyTool {
             progress.end();
         }
         long logs = directories.stream().mapToLong(List::size).sum();
-        return new Report(List.copyOf(found), logs, progress.segments(), progress.bytes());
+        return new VerifyReport(List.copyOf(found), logs, progress.segments(), progress.bytes());
     }
 
     private static CompletableFuture<Void> verifyOn(
-            WorkerPool workers, List<LogVerifier> logs, Progress progress) {
+            WorkerPool workers, List<LogVerifier> logs, VerifyProgress progress) {
         var done = new CompletableFuture<Void>();
         workers.execute(() -> {
             try {

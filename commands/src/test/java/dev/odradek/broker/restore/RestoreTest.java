@@ -24,7 +24,7 @@ import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentSource;
 import dev.odradek.log.remote.SegmentState;
@@ -88,7 +88,7 @@ class RestoreTest {
             throws Exception {
         var segment =
                 new RemoteSegment(
-                        new PartitionId(topicId, new TopicPartition(topic, partition)),
+                        new RemotePartitionId(topicId, new TopicPartition(topic, partition)),
                         new Uuid(2, ++copies),
                         startOffset,
                         startOffset + 9,

@@ -95,7 +95,7 @@ class VerifyToolTest {
                         Arrays.stream(arguments).map(Object::toString).toList(),
                         new PrintStream(out, true, UTF_8),
                         errors,
-                        new Progress(new SimClock(), errors, false));
+                        new VerifyProgress(new SimClock(), errors, false));
         return new Result(status, out.toString(UTF_8), err.toString(UTF_8));
     }
 
@@ -143,7 +143,7 @@ class VerifyToolTest {
 
         Result result = verify(data, "--json");
 
-        assertThat(result.status()).isEqualTo(Report.DAMAGED);
+        assertThat(result.status()).isEqualTo(VerifyReport.DAMAGED);
         assertThat(result.out())
                 .contains("\"firstOffset\":%d,\"lastOffset\":%d".formatted(baseOffset, lastOffset));
     }
@@ -157,7 +157,7 @@ class VerifyToolTest {
 
         Result result = verify(data, "--json");
 
-        assertThat(result.status()).isEqualTo(Report.DAMAGED);
+        assertThat(result.status()).isEqualTo(VerifyReport.DAMAGED);
         assertThat(result.out())
                 .containsSubsequence(
                         "\"firstOffset\":3,\"lastOffset\":3",
@@ -176,7 +176,7 @@ class VerifyToolTest {
         Result result = verify(data);
 
         assertThat(result.out()).startsWith("Damaged:").contains(file + ": ");
-        assertThat(result.status()).isEqualTo(Report.DAMAGED);
+        assertThat(result.status()).isEqualTo(VerifyReport.DAMAGED);
     }
 
     @Test
@@ -186,7 +186,7 @@ class VerifyToolTest {
         Result result = verify(data.resolve("orders-0"));
 
         assertThat(result.out()).contains(file(10, Kind.LOG) + ": offsets 10 to 19");
-        assertThat(result.status()).isEqualTo(Report.DAMAGED);
+        assertThat(result.status()).isEqualTo(VerifyReport.DAMAGED);
     }
 
     @Test
@@ -230,7 +230,7 @@ class VerifyToolTest {
             Result result = verify(data);
 
             assertThat(result.err()).contains(data + " is in use. Stop its node first");
-            assertThat(result.status()).isEqualTo(Report.USAGE_ERROR);
+            assertThat(result.status()).isEqualTo(VerifyReport.USAGE_ERROR);
         } finally {
             running.close(1);
         }
@@ -240,7 +240,7 @@ class VerifyToolTest {
     void rejectsOtherDirectories(@TempDir Path other) {
         assertThat(verify(other).err()).contains("Give a directory of log.dirs");
         assertThat(verify(other.resolve("x")).err()).contains("does not exist");
-        assertThat(verify().status()).isEqualTo(Report.USAGE_ERROR);
+        assertThat(verify().status()).isEqualTo(VerifyReport.USAGE_ERROR);
     }
 
     /// After a power failure, the batch at offset 25 is invalid.
@@ -292,7 +292,7 @@ class VerifyToolTest {
         MetaProperties.of("cluster", 1, new Uuid(31, 2)).write(new RealDisk(), other);
         Files.move(data.resolve("orders-0"), other.resolve("orders-0"));
 
-        assertThat(verify(data).status()).isEqualTo(Report.DAMAGED);
+        assertThat(verify(data).status()).isEqualTo(VerifyReport.DAMAGED);
         assertThat(verify(data, other).status()).isZero();
     }
 }

@@ -435,7 +435,7 @@ public final class ClassicGroup implements Group {
             for (ClassicMember member : members.values()) {
                 subscriptions.add(member.metadata(protocolName));
             }
-            subscribedTopics = Subscriptions.topics(subscriptions);
+            subscribedTopics = SubscriptionParser.topics(subscriptions);
         }
     }
 

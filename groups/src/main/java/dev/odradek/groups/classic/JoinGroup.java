@@ -263,8 +263,8 @@ public final class JoinGroup {
         if (!ClassicGroup.CONSUMER_PROTOCOL_TYPE.equals(join.request().protocolType())) {
             return false;
         }
-        Set<String> topicsBefore = Subscriptions.topics(before, protocol);
-        Set<String> topics = Subscriptions.topics(join.protocols(), protocol);
+        Set<String> topicsBefore = SubscriptionParser.topics(before, protocol);
+        Set<String> topics = SubscriptionParser.topics(join.protocols(), protocol);
         return topicsBefore != null && topics != null && !topics.equals(topicsBefore);
     }
 

@@ -12,19 +12,20 @@ import java.util.HashMap;
 record CurrentTasks(
         int epoch,
         int previousEpoch,
-        MemberState state,
+        StreamsMemberState state,
         AssignedTasks assigned,
         AssignedTasks revoking) {
     /// The state of a joining member.
     static final CurrentTasks EMPTY =
-            new CurrentTasks(0, 0, MemberState.STABLE, AssignedTasks.NONE, AssignedTasks.NONE);
+            new CurrentTasks(
+                    0, 0, StreamsMemberState.STABLE, AssignedTasks.NONE, AssignedTasks.NONE);
 
     /// The state of a member whose records are being deleted.
     static final CurrentTasks DELETED =
             new CurrentTasks(
                     MemberEpochs.LEAVING,
                     MemberEpochs.LEAVING,
-                    MemberState.STABLE,
+                    StreamsMemberState.STABLE,
                     AssignedTasks.NONE,
                     AssignedTasks.NONE);
 
@@ -43,6 +44,6 @@ record CurrentTasks(
     }
 
     boolean isReconciledTo(int targetEpoch) {
-        return state == MemberState.STABLE && epoch == targetEpoch;
+        return state == StreamsMemberState.STABLE && epoch == targetEpoch;
     }
 }

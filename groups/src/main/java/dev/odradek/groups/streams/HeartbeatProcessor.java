@@ -92,11 +92,14 @@ final class HeartbeatProcessor {
 
     /// Merges the fields that the request sets into the member's previous profile. A join without
     /// an endpoint removes the previous one.
-    private static MemberProfile profile(
-            MemberProfile before, ClientContext client, StreamsGroupHeartbeatRequest q) {
-        MemberProfile.Endpoint endpoint = q.memberEpoch() == JOINING ? null : before.endpoint();
+    private static StreamsMemberProfile profile(
+            StreamsMemberProfile before, ClientContext client, StreamsGroupHeartbeatRequest q) {
+        StreamsMemberProfile.Endpoint endpoint =
+                q.memberEpoch() == JOINING ? null : before.endpoint();
         if (q.userEndpoint() != null) {
-            endpoint = new MemberProfile.Endpoint(q.userEndpoint().host(), q.userEndpoint().port());
+            endpoint =
+                    new StreamsMemberProfile.Endpoint(
+                            q.userEndpoint().host(), q.userEndpoint().port());
         }
         Map<String, String> tags = before.clientTags();
         if (q.clientTags() != null) {
@@ -105,7 +108,7 @@ final class HeartbeatProcessor {
                 tags.put(tag.key(), tag.value());
             }
         }
-        return new MemberProfile(
+        return new StreamsMemberProfile(
                 q.instanceId() == null ? before.instanceId() : q.instanceId(),
                 q.rackId() == null ? before.rackId() : q.rackId(),
                 client.clientId(),
@@ -342,7 +345,7 @@ final class HeartbeatProcessor {
                 .acceptableRecoveryLag(settings.acceptableRecoveryLag())
                 .status(statuses);
         boolean hasNewTasks = !assigned.equals(before.current().assigned());
-        MemberProfile.Endpoint endpoint = member.profile().endpoint();
+        StreamsMemberProfile.Endpoint endpoint = member.profile().endpoint();
         if (!Objects.equals(endpoint, before.profile().endpoint())
                 || (hasNewTasks && endpoint != null)) {
             group.bumpEndpointsEpoch();

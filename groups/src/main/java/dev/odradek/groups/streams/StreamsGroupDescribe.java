@@ -177,8 +177,8 @@ public final class StreamsGroupDescribe {
     }
 
     private static Member describe(StreamsMember member, @Nullable TaskSet target) {
-        MemberProfile profile = member.profile();
-        MemberProfile.Endpoint endpoint = profile.endpoint();
+        StreamsMemberProfile profile = member.profile();
+        StreamsMemberProfile.Endpoint endpoint = profile.endpoint();
         AssignedTasks assigned = member.current().assigned();
         var described =
                 new Member()

@@ -33,7 +33,7 @@ public final class StreamsGroupHeartbeat {
     private final StreamsSettings settings;
     private final StreamsMembers members;
     private final InitialDelays delays;
-    private final InternalTopics internalTopics;
+    private final StreamsTopicCreator internalTopics;
     private final DescriptionUpdates descriptions;
     private final Supplier<TopicsView> topics;
     private final Runnable onRebalance;
@@ -44,7 +44,7 @@ public final class StreamsGroupHeartbeat {
             StreamsSettings settings,
             StreamsMembers members,
             InitialDelays delays,
-            InternalTopics internalTopics,
+            StreamsTopicCreator internalTopics,
             DescriptionUpdates descriptions,
             Supplier<TopicsView> topics,
             Runnable onRebalance) {
@@ -198,7 +198,7 @@ public final class StreamsGroupHeartbeat {
         }
         CurrentTasks current = member.current();
         TaskSet owned = HeartbeatProcessor.owned(request);
-        if (current.state() == MemberState.UNKNOWN && (owned == null || !owned.isEmpty())) {
+        if (current.state() == StreamsMemberState.UNKNOWN && (owned == null || !owned.isEmpty())) {
             return new HeartbeatError(
                     ErrorCode.FENCED_MEMBER_EPOCH,
                     "The streams group member is in a unknown state. The member must abandon all"

@@ -36,7 +36,7 @@ public final class StreamsGroups {
             ShardContext context,
             StreamsSettings settings,
             Supplier<TopicsView> topics,
-            InternalTopics internalTopics,
+            StreamsTopicCreator internalTopics,
             ObjIntConsumer<GroupEvent> events) {
         this.directory = directory;
         this.settings = settings;

@@ -4,10 +4,10 @@ import dev.odradek.groups.heartbeat.HeartbeatMember;
 import dev.odradek.groups.heartbeat.MemberEpochs;
 
 /// A member of a streams group: one thread of a Streams client.
-record StreamsMember(String memberId, MemberProfile profile, CurrentTasks current)
+record StreamsMember(String memberId, StreamsMemberProfile profile, CurrentTasks current)
         implements HeartbeatMember {
     static StreamsMember unknown(String memberId) {
-        return new StreamsMember(memberId, MemberProfile.UNKNOWN, CurrentTasks.EMPTY);
+        return new StreamsMember(memberId, StreamsMemberProfile.UNKNOWN, CurrentTasks.EMPTY);
     }
 
     /// Returns the member that takes the place of this static member, with all its tasks.
@@ -27,7 +27,7 @@ record StreamsMember(String memberId, MemberProfile profile, CurrentTasks curren
         return epoch() == MemberEpochs.LEAVING_TEMPORARILY;
     }
 
-    StreamsMember with(MemberProfile newProfile) {
+    StreamsMember with(StreamsMemberProfile newProfile) {
         return new StreamsMember(memberId, newProfile, current);
     }
 
@@ -56,6 +56,6 @@ record StreamsMember(String memberId, MemberProfile profile, CurrentTasks curren
 
     @Override
     public boolean isRevoking() {
-        return current.state() == MemberState.UNREVOKED_TASKS;
+        return current.state() == StreamsMemberState.UNREVOKED_TASKS;
     }
 }

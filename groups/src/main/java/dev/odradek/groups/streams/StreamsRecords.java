@@ -142,7 +142,7 @@ final class StreamsRecords {
     // Members
 
     static CoordinatorRecord profile(String groupId, StreamsMember member) {
-        MemberProfile profile = member.profile();
+        StreamsMemberProfile profile = member.profile();
         var value =
                 new StreamsGroupMemberMetadataValue()
                         .instanceId(profile.instanceId())
@@ -152,7 +152,7 @@ final class StreamsRecords {
                         .rebalanceTimeoutMs(profile.rebalanceTimeoutMs())
                         .topologyEpoch(profile.topologyEpoch())
                         .processId(profile.processId());
-        MemberProfile.Endpoint endpoint = profile.endpoint();
+        StreamsMemberProfile.Endpoint endpoint = profile.endpoint();
         if (endpoint != null) {
             value.userEndpoint(
                     new StreamsGroupMemberMetadataValue.Endpoint()
@@ -171,11 +171,11 @@ final class StreamsRecords {
                 value);
     }
 
-    static MemberProfile profile(StreamsGroupMemberMetadataValue value) {
+    static StreamsMemberProfile profile(StreamsGroupMemberMetadataValue value) {
         StreamsGroupMemberMetadataValue.Endpoint endpoint = value.userEndpoint();
         var tags = new HashMap<String, String>();
         value.clientTags().forEach(tag -> tags.put(tag.key(), tag.value()));
-        return new MemberProfile(
+        return new StreamsMemberProfile(
                 value.instanceId(),
                 value.rackId(),
                 value.clientId(),
@@ -185,7 +185,7 @@ final class StreamsRecords {
                 value.processId(),
                 endpoint == null
                         ? null
-                        : new MemberProfile.Endpoint(endpoint.host(), endpoint.port()),
+                        : new StreamsMemberProfile.Endpoint(endpoint.host(), endpoint.port()),
                 tags);
     }
 
@@ -214,7 +214,7 @@ final class StreamsRecords {
         return new CurrentTasks(
                 epoch,
                 value.previousMemberEpoch(),
-                MemberState.of(value.state()),
+                StreamsMemberState.of(value.state()),
                 new AssignedTasks(
                         epochs(value.activeTasks(), epoch),
                         epochs(value.standbyTasks(), epoch).keySet(),

@@ -85,7 +85,7 @@ final class TargetTasks {
     }
 
     private AssignmentSpec.Member spec(StreamsMember member) {
-        MemberProfile profile = member.profile();
+        StreamsMemberProfile profile = member.profile();
         return new AssignmentSpec.Member(
                 profile.instanceId(),
                 profile.rackId(),

@@ -80,14 +80,14 @@ final class TaskReconciliation {
         if (!revoked.isEmpty() && (owned == null || owned.hasAnyOf(revoked))) {
             return next(
                     epoch,
-                    MemberState.UNREVOKED_TASKS,
+                    StreamsMemberState.UNREVOKED_TASKS,
                     new AssignedTasks(active, standby, warmup),
                     revoked);
         }
         available.active().forEach(task -> active.put(task, targetEpoch));
         return next(
                 targetEpoch,
-                isComplete ? MemberState.STABLE : MemberState.UNRELEASED_TASKS,
+                isComplete ? StreamsMemberState.STABLE : StreamsMemberState.UNRELEASED_TASKS,
                 new AssignedTasks(
                         active,
                         without(union(standby, available.standby()), available.active()),
@@ -96,7 +96,7 @@ final class TaskReconciliation {
     }
 
     private CurrentTasks next(
-            int epoch, MemberState state, AssignedTasks assigned, AssignedTasks revoking) {
+            int epoch, StreamsMemberState state, AssignedTasks assigned, AssignedTasks revoking) {
         return new CurrentTasks(epoch, member.epoch(), state, assigned, revoking);
     }
 

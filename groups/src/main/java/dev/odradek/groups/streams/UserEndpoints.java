@@ -22,7 +22,7 @@ final class UserEndpoints {
             List<StreamsMember> members, Topology topology, TopicsView topics) {
         var endpoints = new ArrayList<EndpointToPartitions>();
         for (StreamsMember member : members) {
-            MemberProfile.Endpoint endpoint = member.profile().endpoint();
+            StreamsMemberProfile.Endpoint endpoint = member.profile().endpoint();
             if (endpoint != null) {
                 AssignedTasks tasks = member.current().assigned();
                 var replicas = new HashSet<>(tasks.standby());

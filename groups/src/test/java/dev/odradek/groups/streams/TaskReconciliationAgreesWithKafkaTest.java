@@ -77,11 +77,11 @@ class TaskReconciliationAgreesWithKafkaTest {
         tasks.active().forEach(task -> active.put(task, 1));
         return new StreamsMember(
                 memberId,
-                new MemberProfile(null, null, "", "", -1, -1, processId, null, Map.of()),
+                new StreamsMemberProfile(null, null, "", "", -1, -1, processId, null, Map.of()),
                 new CurrentTasks(
                         2,
                         1,
-                        MemberState.STABLE,
+                        StreamsMemberState.STABLE,
                         new AssignedTasks(active, tasks.standby(), tasks.warmup()),
                         AssignedTasks.NONE));
     }

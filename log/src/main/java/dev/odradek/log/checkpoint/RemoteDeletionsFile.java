@@ -1,7 +1,7 @@
 package dev.odradek.log.checkpoint;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
@@ -18,16 +18,16 @@ public final class RemoteDeletionsFile {
 
     /// @return empty if the file does not exist
     /// @throws CorruptCheckpointException if the file is malformed
-    public static List<PartitionId> read(Disk disk, Path logDirectory) throws IOException {
+    public static List<RemotePartitionId> read(Disk disk, Path logDirectory) throws IOException {
         Path file = logDirectory.resolve(NAME);
-        List<PartitionId> partitions = new ArrayList<>();
+        List<RemotePartitionId> partitions = new ArrayList<>();
         int line = 2;
         for (String[] fields : CheckpointText.read(disk, file, 3)) {
             line++;
             int index = (int) CheckpointText.number(file, line, fields[1]);
             try {
                 partitions.add(
-                        new PartitionId(
+                        new RemotePartitionId(
                                 Uuid.parse(fields[2]), new TopicPartition(fields[0], index)));
             } catch (IllegalArgumentException _) {
                 throw new CorruptCheckpointException(file, line, "a topic ID", fields[2]);
@@ -37,7 +37,7 @@ public final class RemoteDeletionsFile {
     }
 
     /// Durably replaces the file.
-    public static void write(Disk disk, Path logDirectory, List<PartitionId> partitions)
+    public static void write(Disk disk, Path logDirectory, List<RemotePartitionId> partitions)
             throws IOException {
         CheckpointText.write(
                 disk,

@@ -47,14 +47,14 @@ public final class ProducerStates {
     @GuardedBy("this")
     private TreeMap<Long, Long> unreplicatedEnds = new TreeMap<>();
 
-    private final SnapshotFiles snapshots;
+    private final ProducerSnapshotFiles snapshots;
     private long endOffset;
     private long snapshotOffset;
     // Whether the snapshot at `snapshotOffset`, if any, may not be durable.
     private boolean snapshotUnforced;
 
     public ProducerStates(Disk disk, Path directory, ProducerSettings settings) {
-        this.snapshots = new SnapshotFiles(disk, directory);
+        this.snapshots = new ProducerSnapshotFiles(disk, directory);
         this.settings = settings;
     }
 
@@ -376,7 +376,7 @@ public final class ProducerStates {
 
     // --- Snapshots -------------------------------------------------------------------------------
 
-    public SnapshotFiles snapshots() {
+    public ProducerSnapshotFiles snapshots() {
         return snapshots;
     }
 

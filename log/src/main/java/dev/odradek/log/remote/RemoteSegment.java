@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param brokerId the broker that made the latest state change
 /// @param eventTimestampMs the time of that change in epoch ms
 public record RemoteSegment(
-        PartitionId partition,
+        RemotePartitionId partition,
         Uuid id,
         long startOffset,
         long endOffset,

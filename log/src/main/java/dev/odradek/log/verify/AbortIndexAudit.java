@@ -4,7 +4,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.index.TransactionIndex;
 import dev.odradek.log.segment.BatchFileScan;
-import dev.odradek.log.verify.OpenTransactions.Start;
+import dev.odradek.log.verify.TransactionTracker.Start;
 import dev.odradek.wire.record.ControlRecordType;
 import dev.odradek.wire.record.ControlRecords;
 import dev.odradek.wire.record.RecordBatchView;
@@ -25,13 +25,13 @@ public final class AbortIndexAudit implements BatchVisitor {
     }
 
     private final IndexCursor cursor;
-    private final OpenTransactions transactions;
+    private final TransactionTracker transactions;
     private final Corrected corrected;
     private @Nullable AbortedTransaction pending;
 
     /// @param transactions the state at the base offset, as far as it is known; modified
     public AbortIndexAudit(
-            Disk disk, Path index, OpenTransactions transactions, Corrected corrected)
+            Disk disk, Path index, TransactionTracker transactions, Corrected corrected)
             throws IOException {
         this(
                 new IndexCursor(disk, Disk.Access.READ, index, TransactionIndex.ENTRY_BYTES),
@@ -39,7 +39,7 @@ public final class AbortIndexAudit implements BatchVisitor {
                 corrected);
     }
 
-    AbortIndexAudit(IndexCursor cursor, OpenTransactions transactions, Corrected corrected)
+    AbortIndexAudit(IndexCursor cursor, TransactionTracker transactions, Corrected corrected)
             throws IOException {
         this.cursor = cursor;
         this.transactions = transactions;

@@ -28,10 +28,10 @@ final class IndexAudits implements BatchVisitor {
         this.access = access;
         this.segment = segment;
         long baseOffset = segment.baseOffset();
-        OpenTransactions open =
+        TransactionTracker open =
                 isCompacted
                         ? null
-                        : OpenTransactions.ofSnapshot(
+                        : TransactionTracker.ofSnapshot(
                                 disk, segment.file(Kind.PRODUCER_SNAPSHOT), baseOffset);
         this.offsets =
                 new OffsetIndexAudit(
@@ -40,7 +40,7 @@ final class IndexAudits implements BatchVisitor {
         this.aborts =
                 new AbortIndexAudit(
                         cursor(Kind.TRANSACTION_INDEX, TransactionIndex.ENTRY_BYTES),
-                        open == null ? new OpenTransactions() : open,
+                        open == null ? new TransactionTracker() : open,
                         _ -> {});
     }
 

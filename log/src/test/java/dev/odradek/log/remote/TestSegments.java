@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 
 /// Creates remote segments with one byte per offset, whose timestamp is their end offset.
 final class TestSegments {
-    private static final PartitionId PARTITION =
-            new PartitionId(new Uuid(1, 2), new TopicPartition("orders", 0));
+    private static final RemotePartitionId PARTITION =
+            new RemotePartitionId(new Uuid(1, 2), new TopicPartition("orders", 0));
     private static final AtomicLong ids = new AtomicLong();
 
     private TestSegments() {}

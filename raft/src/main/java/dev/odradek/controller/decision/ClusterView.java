@@ -3,7 +3,7 @@ package dev.odradek.controller.decision;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 
 import dev.odradek.controller.spi.ApiError;
-import dev.odradek.controller.spi.ConfigRules;
+import dev.odradek.controller.spi.ConfigDefinitions;
 import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
@@ -33,14 +33,14 @@ import java.util.function.Predicate;
 public record ClusterView(
         ClusterImage image,
         PartitionIndex index,
-        ConfigRules configs,
+        ConfigDefinitions configs,
         LeaderFitness.Ratings ratings,
         Handovers handovers,
         ReplicaLogs logs) {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
-    public ClusterView(ClusterHistory.State state, ConfigRules configs) {
+    public ClusterView(ClusterHistory.State state, ConfigDefinitions configs) {
         this(
                 state.image(),
                 state.partitions(),

@@ -83,11 +83,11 @@ final class AddressProbes {
     }
 
     /// Returns null if the voter has responded at its address.
-    @Nullable Obstacle obstacle(VoterNode voter) {
+    @Nullable VoterSetObstacle obstacle(VoterNode voter) {
         Probe probe = probe(voter);
         return probe.result == ErrorCode.NONE
                 ? null
-                : new Obstacle(describe(probe), probe.number == 0);
+                : new VoterSetObstacle(describe(probe), probe.number == 0);
     }
 
     private Probe probe(VoterNode voter) {

@@ -30,7 +30,7 @@ final class PendingVoterChange {
     /// A condition for writing a voter set.
     interface Precondition {
         /// Returns null if the condition holds.
-        @Nullable Obstacle obstacle();
+        @Nullable VoterSetObstacle obstacle();
     }
 
     /// The leader is waiting for evidence that the quorum would work with the new voter set.
@@ -106,7 +106,7 @@ final class PendingVoterChange {
     /// Continues or fails a change that waits. Called after every event.
     void drive(long nowMs) {
         if (change instanceof Verifying verifying) {
-            Obstacle obstacle = verifying.precondition().obstacle();
+            VoterSetObstacle obstacle = verifying.precondition().obstacle();
             if (obstacle == null) {
                 change = null;
                 verifying.proceed().accept(nowMs);

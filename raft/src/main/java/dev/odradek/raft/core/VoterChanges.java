@@ -304,11 +304,11 @@ final class VoterChanges {
     }
 
     /// Reports all wrong addresses together, so that one round of restarts can correct them.
-    private @Nullable Obstacle upgradeObstacle(Role.Leader leader, VoterSet voters) {
+    private @Nullable VoterSetObstacle upgradeObstacle(Role.Leader leader, VoterSet voters) {
         var reasons = new ArrayList<String>();
         boolean isFinal = true;
         for (VoterNode voter : voters.voters()) {
-            Obstacle obstacle =
+            VoterSetObstacle obstacle =
                     voter.key().id() == leader.leaderId()
                             ? ownAddressObstacle(leader)
                             : leader.probes().obstacle(voter);
@@ -317,16 +317,16 @@ final class VoterChanges {
                 isFinal &= obstacle.isFinal();
             }
         }
-        return reasons.isEmpty() ? null : new Obstacle(String.join(". ", reasons), isFinal);
+        return reasons.isEmpty() ? null : new VoterSetObstacle(String.join(". ", reasons), isFinal);
     }
 
     /// Returns null if a majority has reached this leader at its advertised address, and no voter
     /// reports that it has not.
-    private @Nullable Obstacle ownAddressObstacle(Role.Leader leader) {
+    private @Nullable VoterSetObstacle ownAddressObstacle(Role.Leader leader) {
         LeaderState followers = leader.state();
         for (ReplicaState voter : followers.voters().values()) {
             if (voter.leaderAddress == ReplicaState.LeaderAddress.MISSED) {
-                return new Obstacle(describeMiss(voter.key().id()), false);
+                return new VoterSetObstacle(describeMiss(voter.key().id()), false);
             }
         }
         List<Integer> missing =
@@ -335,7 +335,7 @@ final class VoterChanges {
                         voter -> voter.leaderAddress == ReplicaState.LeaderAddress.REACHED);
         return missing.isEmpty()
                 ? null
-                : new Obstacle(
+                : new VoterSetObstacle(
                         "The voters " + missing + " have not caught up yet; retry later", false);
     }
 
@@ -346,22 +346,22 @@ final class VoterChanges {
                 .formatted(nodeId, local.key().id(), local.endpoints().getFirst().address());
     }
 
-    private @Nullable Obstacle additionObstacle(Role.Leader leader, VoterNode voter) {
+    private @Nullable VoterSetObstacle additionObstacle(Role.Leader leader, VoterNode voter) {
         ReplicaState observer = leader.state().known(voter.key());
         return observer != null && observer.leaderAddress == ReplicaState.LeaderAddress.MISSED
-                ? new Obstacle(describeMiss(voter.key().id()), true)
+                ? new VoterSetObstacle(describeMiss(voter.key().id()), true)
                 : leader.probes().obstacle(voter);
     }
 
     /// Returns null if a majority of the remaining voters has sent a request after `sinceMs`.
-    private static @Nullable Obstacle majorityObstacle(
+    private static @Nullable VoterSetObstacle majorityObstacle(
             Role.Leader leader, ReplicaKey removed, VoterSet remaining, long sinceMs) {
         List<Integer> missing =
                 leader.state()
                         .missingForMajority(remaining, voter -> voter.lastRequestMs > sinceMs);
         return missing.isEmpty()
                 ? null
-                : new Obstacle(
+                : new VoterSetObstacle(
                         ("Removing voter %d would leave the quorum without a running majority,"
                                         + " because the voters %s do not fetch. Start them, or"
                                         + " remove them first")

@@ -7,7 +7,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.Listing;
 import dev.odradek.wire.json.JsonObject;
-import dev.odradek.wire.record.KeyHash;
+import dev.odradek.wire.record.Murmur2;
 import java.util.List;
 import java.util.Random;
 import org.apache.kafka.common.utils.Utils;
@@ -22,7 +22,7 @@ class ConsoleValuesTest {
         for (int length = 0; length < 40; length++) {
             byte[] key = new byte[length];
             random.nextBytes(key);
-            assertThat(KeyHash.murmur2(key)).isEqualTo(Utils.murmur2(key));
+            assertThat(Murmur2.murmur2(key)).isEqualTo(Utils.murmur2(key));
         }
     }
 

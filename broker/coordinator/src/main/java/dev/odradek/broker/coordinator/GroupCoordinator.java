@@ -27,8 +27,8 @@ import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.offsets.CommittedOffsetSettings;
 import dev.odradek.groups.share.ShareSettings;
 import dev.odradek.groups.sharestate.ShareStates;
-import dev.odradek.groups.streams.InternalTopics;
 import dev.odradek.groups.streams.StreamsSettings;
+import dev.odradek.groups.streams.StreamsTopicCreator;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class GroupCoordinator {
             TopicPermissions permissions,
             ShareStates shareStates,
             StreamsSettings streams,
-            InternalTopics internalTopics) {}
+            StreamsTopicCreator internalTopics) {}
 
     /// @param assignors the consumer group assignors, the default first
     /// @param shareAssignor the assignor of all share groups

@@ -5,7 +5,7 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.groups.shard.ClientContext;
-import dev.odradek.groups.streams.InternalTopics;
+import dev.odradek.groups.streams.StreamsTopicCreator;
 import dev.odradek.metadata.PrivilegedConfigs;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.CreateTopicsRequest;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// topic is not retried for two heartbeat intervals, and members receive the error in the meantime.
 ///
 /// Source: Kafka 4.3.1 KafkaApis.handleStreamsGroupHeartbeat, DefaultAutoTopicCreationManager.
-public final class InternalTopicCreation implements InternalTopics {
+public final class InternalTopicCreation implements StreamsTopicCreator {
     private static final Logger LOG = LoggerFactory.getLogger(InternalTopicCreation.class);
     private static final BugLog bugs = new BugLog(LOG);
     private static final int MAX_CACHED_FAILURES = 1000;

@@ -69,6 +69,7 @@ public final class RenamedLoggers {
                     renamed(
                             "broker.plugin.kafka.Metering",
                             "broker.plugin.kafka.PluginMetricsRegistry"),
+                    renamed("broker.repair.Steps", "broker.repair.RepairSteps"),
                     renamed("broker.replica.ReplicaFetcher", "broker.replica.FetchCycle"),
                     renamed("broker.replica.Replication", "broker.replica.PartitionIoPart"),
                     renamed(
@@ -114,7 +115,7 @@ public final class RenamedLoggers {
                             "broker.tier.copy.EpochRecovery",
                             "broker.tier.copy.Expirer",
                             "broker.tier.copy.Leader",
-                            "broker.tier.copy.LogStart",
+                            "broker.tier.copy.LeaderLogStart",
                             "broker.tier.copy.OrphanedPartition",
                             "broker.tier.copy.PendingDeletions",
                             "broker.tier.copy.SegmentCopy",

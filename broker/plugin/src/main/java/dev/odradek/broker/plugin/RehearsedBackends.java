@@ -8,7 +8,7 @@ import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.TierBackends;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentSource;
@@ -73,21 +73,21 @@ record RehearsedBackends(TierBackends configured) implements TierBackends {
         }
 
         @Override
-        public void start(Consumer<PartitionId> onChange) {}
+        public void start(Consumer<RemotePartitionId> onChange) {}
 
         @Override
-        public void assign(Set<PartitionId> leaders, Set<PartitionId> followers) {}
+        public void assign(Set<RemotePartitionId> leaders, Set<RemotePartitionId> followers) {}
 
         @Override
-        public void release(Set<PartitionId> partitions) {}
+        public void release(Set<RemotePartitionId> partitions) {}
 
         @Override
-        public @Nullable RemoteSegments segments(PartitionId partition) {
+        public @Nullable RemoteSegments segments(RemotePartitionId partition) {
             return null;
         }
 
         @Override
-        public CompletableFuture<RemoteSegments> latest(PartitionId partition) {
+        public CompletableFuture<RemoteSegments> latest(RemotePartitionId partition) {
             return CompletableFuture.failedFuture(failure());
         }
 
@@ -97,7 +97,7 @@ record RehearsedBackends(TierBackends configured) implements TierBackends {
         }
 
         @Override
-        public Set<PartitionId> custody() {
+        public Set<RemotePartitionId> custody() {
             return Set.of();
         }
 

@@ -10,7 +10,7 @@ import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.CustomMetadata;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -198,7 +198,8 @@ class MetadataManagerTest {
         try {
             for (int index = 0; index < 5; index++) {
                 var partition =
-                        new PartitionId(PARTITION.topicId(), new TopicPartition("orders", index));
+                        new RemotePartitionId(
+                                PARTITION.topicId(), new TopicPartition("orders", index));
                 catalog.assign(Set.of(), Set.of(partition));
             }
             assertThat(listings.tryAcquire(5, 1, TimeUnit.MINUTES)).isTrue();

@@ -9,7 +9,7 @@ import dev.odradek.broker.config.table.TieredStorageSettings;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.log.epoch.EpochEntry;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.TopicPartition;
@@ -27,8 +27,8 @@ import org.example.UserManagers;
 
 /// Runs the plug-ins of [UserManagers] through [Plugins], and records their calls.
 final class ScriptedManagers implements AutoCloseable {
-    static final PartitionId PARTITION =
-            new PartitionId(new Uuid(1, 2), new TopicPartition("orders", 3));
+    static final RemotePartitionId PARTITION =
+            new RemotePartitionId(new Uuid(1, 2), new TopicPartition("orders", 3));
     static final RemoteSegment SEGMENT =
             new RemoteSegment(
                     PARTITION,

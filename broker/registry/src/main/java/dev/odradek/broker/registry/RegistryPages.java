@@ -15,8 +15,8 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.http.HttpPages;
 import dev.odradek.broker.net.http.HttpPages.Request;
 import dev.odradek.broker.net.http.HttpRequestMemory;
-import dev.odradek.broker.registry.rest.AuditLog;
 import dev.odradek.broker.registry.rest.Permissions;
+import dev.odradek.broker.registry.rest.RegistryAuditLog;
 import dev.odradek.broker.registry.rest.RestApi;
 import dev.odradek.broker.registry.rest.RestRequest;
 import dev.odradek.broker.registry.rest.RestResponse;
@@ -206,7 +206,7 @@ final class RegistryPages implements HttpPages {
                                 requireNonNullElse(request.header("content-type"), "")),
                         Boolean.parseBoolean(
                                 request.header("confluent-accept-unknown-properties")));
-        var audit = new AuditLog(client.principal(), client.clientAddress());
+        var audit = new RegistryAuditLog(client.principal(), client.clientAddress());
         var _ =
                 api.handle(rest, Permissions.forRequest(new Client(authorization, context)), audit)
                         .thenAccept(response::complete);

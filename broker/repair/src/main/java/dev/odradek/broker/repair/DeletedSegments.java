@@ -15,14 +15,14 @@ import org.slf4j.LoggerFactory;
 final class DeletedSegments {
     private static final Logger logger = LoggerFactory.getLogger(DeletedSegments.class);
 
-    private final Steps steps;
+    private final RepairSteps steps;
     private final PartitionLog log;
     private final OtherReplicas replicas;
     private final long startOffset;
-    private final Steps.Continuation<Boolean> then;
+    private final RepairSteps.Continuation<Boolean> then;
 
     /// @param then receives whether the log starts later now, or will once this broker leads
-    DeletedSegments(Steps steps, Steps.Continuation<Boolean> then) {
+    DeletedSegments(RepairSteps steps, RepairSteps.Continuation<Boolean> then) {
         this.steps = steps;
         this.log = steps.log();
         this.replicas = steps.context().replicas;

@@ -24,7 +24,7 @@ final class LogCopying {
     private final PartitionLog log;
     private final Source source;
     private final Consumer<RepairResult> onDone;
-    private final Steps steps;
+    private final RepairSteps steps;
     private final LogCopy copy;
     private @Nullable Patch patch;
 
@@ -33,7 +33,7 @@ final class LogCopying {
         this.log = log;
         this.source = source;
         this.onDone = onDone;
-        this.steps = new Steps(context, log, this::fail);
+        this.steps = new RepairSteps(context, log, this::fail);
         this.copy = log.repair().copy();
     }
 

@@ -33,11 +33,11 @@ final class PatchDownload {
         record Unavailable(String reason, boolean hasNoCopy) implements Outcome {}
     }
 
-    private final Steps steps;
+    private final RepairSteps steps;
     private final Patch patch;
     private final List<Source> sources;
     private final List<PartitionRange> givenUp;
-    private final Steps.Continuation<Outcome> then;
+    private final RepairSteps.Continuation<Outcome> then;
     // The sources that have failed since the patch last grew, by name.
     private final Map<String, Read.Failed> failed = new TreeMap<>();
     private int firstSource;
@@ -45,11 +45,11 @@ final class PatchDownload {
 
     /// @param givenUp offsets that are left out instead of being read
     PatchDownload(
-            Steps steps,
+            RepairSteps steps,
             Patch patch,
             List<Source> sources,
             List<PartitionRange> givenUp,
-            Steps.Continuation<Outcome> then) {
+            RepairSteps.Continuation<Outcome> then) {
         this.steps = steps;
         this.patch = patch;
         this.sources = sources;

@@ -32,7 +32,7 @@ final class RepairAttempt {
     private final RepairContext context;
     private final PartitionLog log;
     private final Effort effort;
-    private final Steps steps;
+    private final RepairSteps steps;
     private final GiveUpAdvice advice;
     private final Consumer<Result> onDone;
     private final List<Failed> failures = new ArrayList<>();
@@ -43,7 +43,7 @@ final class RepairAttempt {
         this.context = context;
         this.log = log;
         this.effort = effort;
-        this.steps = new Steps(context, log, this::fail);
+        this.steps = new RepairSteps(context, log, this::fail);
         this.advice = new GiveUpAdvice(context.replicas, log);
         this.onDone = onDone;
     }

@@ -27,7 +27,7 @@ final class SegmentPatching {
     private final PartitionLog log;
     private final SegmentRepair segment;
     private final Consumer<RepairResult> onDone;
-    private final Steps steps;
+    private final RepairSteps steps;
     // One for each range so far; the last may be incomplete.
     private final List<Patch> patches = new ArrayList<>();
 
@@ -41,7 +41,7 @@ final class SegmentPatching {
         this.segment = segment;
         this.onDone = onDone;
         this.steps =
-                new Steps(
+                new RepairSteps(
                         context,
                         log,
                         (reason, obstacle) -> end(new Failed(segment.file(), reason, obstacle)));

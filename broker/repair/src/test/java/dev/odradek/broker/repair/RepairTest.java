@@ -279,7 +279,7 @@ class RepairTest {
         var before = replica.segments();
         replicas.respondsTwice = true;
 
-        try (var bugs = new CapturedLog(Steps.class.getName(), Level.SEVERE)) {
+        try (var bugs = new CapturedLog(RepairSteps.class.getName(), Level.SEVERE)) {
             replicas.tasks.runForMs(10_000);
             assertThat(bugs.lines())
                     .singleElement()

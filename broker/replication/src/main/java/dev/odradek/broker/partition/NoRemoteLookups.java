@@ -1,7 +1,7 @@
 package dev.odradek.broker.partition;
 
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,8 @@ final class NoRemoteLookups implements RemoteLookups {
     }
 
     @Override
-    public CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset) {
+    public CompletableFuture<List<RemoteSegment>> segmentsAt(
+            RemotePartitionId partition, long offset) {
         return CompletableFuture.completedFuture(List.of());
     }
 

@@ -2,7 +2,7 @@ package dev.odradek.broker.partition;
 
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.LeaderEpochs;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +44,7 @@ public interface RemoteLookups {
 
     /// Returns the completely copied segments that contain `offset` or end just before it. They may
     /// hold records that the leader has truncated. Waits for the latest metadata if none is known.
-    CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset);
+    CompletableFuture<List<RemoteSegment>> segmentsAt(RemotePartitionId partition, long offset);
 
     /// Downloads the state of the log that `segment` was copied from. If that fails, the message of
     /// the exception describes the cause.

@@ -7,7 +7,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.RemoteLookups;
 import dev.odradek.broker.partition.RemoteLookups.LogState;
 import dev.odradek.log.epoch.LeaderEpochs;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import java.util.Comparator;
 import java.util.List;
@@ -70,7 +70,9 @@ final class RemoteStateDownload {
     }
 
     void start() {
-        var id = new PartitionId(partition.key().topicId(), partition.partition().topicPartition());
+        var id =
+                new RemotePartitionId(
+                        partition.key().topicId(), partition.partition().topicPartition());
         await(
                 "loading the remote log metadata",
                 timeoutMs,

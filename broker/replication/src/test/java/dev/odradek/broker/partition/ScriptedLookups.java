@@ -8,7 +8,7 @@ import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import java.util.ArrayList;
@@ -74,7 +74,8 @@ public final class ScriptedLookups implements RemoteLookups {
     }
 
     @Override
-    public CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset) {
+    public CompletableFuture<List<RemoteSegment>> segmentsAt(
+            RemotePartitionId partition, long offset) {
         RemoteSegments segments = RemoteSegments.EMPTY;
         for (Copy copy : copies) {
             if (copy.segment().partition().equals(partition)) {

@@ -8,7 +8,7 @@ import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.TieringConfig;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.log.retain.RetentionConfig;
@@ -57,7 +57,7 @@ public final class TestTiering {
             }
             var segment =
                     new RemoteSegment(
-                            new PartitionId(log.topicId(), log.topicPartition()),
+                            new RemotePartitionId(log.topicId(), log.topicPartition()),
                             new Uuid(
                                     1_000L * log.topicPartition().partition() + log.latestEpoch(),
                                     closed.endOffset()),

@@ -68,7 +68,7 @@ public final class S3Store implements ObjectStore {
                     if (settings.verifiesDownloads()) {
                         request.checksumMode(ChecksumMode.ENABLED);
                     }
-                    return Download.whole(s3.getObject(request.build()));
+                    return ObjectBody.whole(s3.getObject(request.build()));
                 });
     }
 
@@ -83,7 +83,7 @@ public final class S3Store implements ObjectStore {
                 key,
                 s3 -> {
                     try {
-                        return Download.range(
+                        return ObjectBody.range(
                                 s3.getObject(request ->
                                         request.bucket(settings.bucket()).key(key).range(range)),
                                 position,

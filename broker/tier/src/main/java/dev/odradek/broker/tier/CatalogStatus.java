@@ -5,7 +5,7 @@ import dev.odradek.broker.partition.RemoteStatus;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.StoreHealth;
 import dev.odradek.log.LogTiering;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,8 @@ record CatalogStatus(SegmentCatalog catalog, StoreHealth health) implements Remo
     @Override
     public @Nullable Usage usage(Partition partition) {
         RemoteSegments segments =
-                catalog.segments(new PartitionId(partition.topicId(), partition.topicPartition()));
+                catalog.segments(
+                        new RemotePartitionId(partition.topicId(), partition.topicPartition()));
         if (segments == null || !partition.log().config().tiering().enabled()) {
             return null;
         }

@@ -14,7 +14,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.tier.copy.CopyManager;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.wire.InternalTopics;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class TierPart implements NodePart {
     private final CopyManager copies;
     private final Partitions partitions;
     // Listed before the first image marks those of deleted topics as stray. Emptied on start.
-    private volatile List<PartitionId> loadedLogs;
+    private volatile List<RemotePartitionId> loadedLogs;
 
     public TierPart(
             NodeContext node,
@@ -51,7 +51,7 @@ public final class TierPart implements NodePart {
         replication.onLateLogs(copies::onLateReplicas);
         this.loadedLogs =
                 replication.logs().all().stream()
-                        .map(log -> new PartitionId(log.topicId(), log.topicPartition()))
+                        .map(log -> new RemotePartitionId(log.topicId(), log.topicPartition()))
                         .filter(id -> !id.topicId().isZero())
                         .filter(id -> !InternalTopics.isInternal(id.topic()))
                         .toList();
@@ -82,16 +82,17 @@ public final class TierPart implements NodePart {
         if (services.health().failure() instanceof String failure) {
             report.add(NodeProblem.of(Kind.REMOTE_STORAGE_FAILING, failure));
         }
-        for (PartitionId id : copies.partitionsWithGaps()) {
+        for (RemotePartitionId id : copies.partitionsWithGaps()) {
             report.add(NodeProblem.of(Kind.REMOTE_RECORDS_MISSING, id.topicPartition(), -1));
         }
-        Map<PartitionId, Long> unreadable = services.health().unreadable().retain(this::isInLog);
+        Map<RemotePartitionId, Long> unreadable =
+                services.health().unreadable().retain(this::isInLog);
         unreadable.forEach((id, offset) ->
                 report.add(
                         NodeProblem.of(Kind.REMOTE_RECORDS_DAMAGED, id.topicPartition(), offset)));
     }
 
-    private boolean isInLog(PartitionId id, long offset) {
+    private boolean isInLog(RemotePartitionId id, long offset) {
         return partitions.get(id.topicPartition()) instanceof Partition replica
                 && replica.topicId().equals(id.topicId())
                 && offset >= replica.log().logStartOffset();

@@ -1,7 +1,7 @@
 package dev.odradek.broker.simulation.node;
 
 import dev.odradek.base.check.Invariant;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -56,7 +56,7 @@ public final class StoredSegments implements SimObjectStore.Listener {
         return key.endsWith(".odradek-start");
     }
 
-    private static String prefixOf(PartitionId partition) {
+    private static String prefixOf(RemotePartitionId partition) {
         return partition.topic() + "-" + partition.topicId() + "/" + partition.partition() + "/";
     }
 
@@ -64,7 +64,7 @@ public final class StoredSegments implements SimObjectStore.Listener {
         return segments.computeIfAbsent(nameOf(key), Segment::new);
     }
 
-    private Collection<Segment> segmentsOf(PartitionId partition) {
+    private Collection<Segment> segmentsOf(RemotePartitionId partition) {
         String prefix = prefixOf(partition);
         return segments.subMap(prefix, prefix + Character.MAX_VALUE).values();
     }
@@ -102,7 +102,7 @@ public final class StoredSegments implements SimObjectStore.Listener {
     }
 
     /// Returns the first offset from `offset` on that no readable segment has.
-    public long firstMissing(PartitionId partition, long offset) {
+    public long firstMissing(RemotePartitionId partition, long offset) {
         long next = offset;
         for (Segment segment : segmentsOf(partition)) {
             if (segment.startOffset <= next && segment.isReadable()) {
@@ -113,12 +113,12 @@ public final class StoredSegments implements SimObjectStore.Listener {
     }
 
     /// Returns the offset after the last one that was ever stored.
-    public long end(PartitionId partition) {
+    public long end(RemotePartitionId partition) {
         return segmentsOf(partition).stream().mapToLong(each -> each.nextOffset).max().orElse(0);
     }
 
     /// Returns the number of segments of a partition that were ever stored completely.
-    public long copies(PartitionId partition) {
+    public long copies(RemotePartitionId partition) {
         return segmentsOf(partition).stream().filter(each -> each.nextOffset > 0).count();
     }
 }

@@ -111,7 +111,7 @@ public final class PlantedMirrorBugs {
                             .describedAs("A stop overlooks the copied transactions")
                             .plantedBy(
                                     dropCall(
-                                            "broker.mirror.topics.OpenTransaction",
+                                            "broker.mirror.topics.UnfinishedTransaction",
                                             "addOpen",
                                             "producerId"),
                                     dropCall(

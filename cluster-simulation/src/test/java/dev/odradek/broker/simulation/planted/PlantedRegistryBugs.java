@@ -63,7 +63,7 @@ public final class PlantedRegistryBugs {
                                     "The permanent deletion of one version removes the record that hides the others")
                             .plantedBy(
                                     replaceCall(
-                                            "broker.registry.rules.Deletions",
+                                            "broker.registry.rules.VersionDeletions",
                                             "tombstones",
                                             "size",
                                             OWN + "one"))
@@ -73,7 +73,7 @@ public final class PlantedRegistryBugs {
                                     "The deletion of a subject ignores the schemas that refer to it")
                             .plantedBy(
                                     dropCall(
-                                            "broker.registry.rules.Deletions",
+                                            "broker.registry.rules.VersionDeletions",
                                             "ofSubject",
                                             "requireUnreferenced"))
                             .foundBy(RegistryHistory.REFERENCES_RESOLVE, 4, LONG));

@@ -7,8 +7,8 @@ import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.copy.CopyProgress;
 import dev.odradek.broker.mirror.groups.Committed;
-import dev.odradek.broker.mirror.groups.GroupOffsets;
 import dev.odradek.broker.mirror.groups.GroupRound;
+import dev.odradek.broker.mirror.groups.RemoteGroups;
 import dev.odradek.broker.mirror.topics.StopAttempt;
 import dev.odradek.broker.mirror.topics.TopicFollower;
 import dev.odradek.metadata.TopicMirror;
@@ -191,7 +191,7 @@ final class FinalCopy {
     }
 
     private CompletableFuture<GroupRound> readSource() {
-        var reader = new GroupOffsets(source, true);
+        var reader = new RemoteGroups(source, true);
         CompletableFuture<Results<String, Map<TopicPartition, Committed>>> offsets =
                 groups == null
                         ? source.refresh().thenApply(_ -> new Results<>())

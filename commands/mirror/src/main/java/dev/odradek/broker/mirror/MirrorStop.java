@@ -3,15 +3,15 @@ package dev.odradek.broker.mirror;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Retry;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
-import dev.odradek.broker.mirror.topics.OpenTransaction;
 import dev.odradek.broker.mirror.topics.StopAttempt;
 import dev.odradek.broker.mirror.topics.TopicFollower;
+import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.CopyWrite;
 import java.util.ArrayList;
@@ -41,9 +41,9 @@ public final class MirrorStop {
     private final Clock clock;
     private final Pattern pattern;
     private final Retry retry;
-    private final Consumer<OpenTransaction> onAbort;
+    private final Consumer<UnfinishedTransaction> onAbort;
     private final Map<String, TopicMirror> chosen = new TreeMap<>();
-    private final Set<OpenTransaction> aborted = new HashSet<>();
+    private final Set<UnfinishedTransaction> aborted = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
 
     /// @param timeoutMs how long each step is retried
@@ -57,7 +57,7 @@ public final class MirrorStop {
             Pattern topics,
             long timeoutMs,
             Consumer<String> onWaiting,
-            Consumer<OpenTransaction> onAbort) {
+            Consumer<UnfinishedTransaction> onAbort) {
         this.target = target;
         this.clock = clock;
         this.pattern = topics;
@@ -133,7 +133,7 @@ public final class MirrorStop {
         return new StopAttempt(target, mirrors).finish(this::reportOnce).thenApply(_ -> true);
     }
 
-    private void reportOnce(OpenTransaction open) {
+    private void reportOnce(UnfinishedTransaction open) {
         if (aborted.add(open)) {
             onAbort.accept(open);
         }
@@ -145,7 +145,7 @@ public final class MirrorStop {
         return step(STILL_READ_ONLY, () -> target.refresh().thenCompose(this::requireWritable));
     }
 
-    private CompletableFuture<?> requireWritable(ClusterView view) {
+    private CompletableFuture<?> requireWritable(RemoteMetadata view) {
         return MirroredTopics.probe(target, view.partitions(chosen.keySet()), CopyWrite.NOT_COPYING)
                 .thenAccept(probed -> probed.orThrow("confirm the stop of"));
     }

@@ -3,7 +3,7 @@ package dev.odradek.broker.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.broker.mirror.topics.OpenTransaction;
+import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.message.DescribeProducersRequest;
@@ -62,7 +62,7 @@ class MirrorStopTest extends TwoClusters {
                     return true;
                 };
         stopAsPlanned();
-        assertThat(aborted).extracting(OpenTransaction::firstOffset).containsExactly(3L);
+        assertThat(aborted).extracting(UnfinishedTransaction::firstOffset).containsExactly(3L);
     }
 
     @Test
@@ -166,7 +166,7 @@ class MirrorStopTest extends TwoClusters {
         target.accepts = request -> !(request instanceof WriteTxnMarkersRequest);
         loop.schedule(2_000, () -> target.accepts = _ -> true);
         stopNow();
-        assertThat(aborted).extracting(OpenTransaction::firstOffset).containsExactly(3L);
+        assertThat(aborted).extracting(UnfinishedTransaction::firstOffset).containsExactly(3L);
         assertThat(target.topic("orders").openFrom).isEqualTo(-1);
     }
 

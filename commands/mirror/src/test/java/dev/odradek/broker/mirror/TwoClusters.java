@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.mirror.cluster.ModelCluster;
 import dev.odradek.broker.mirror.cluster.VirtualLoop;
 import dev.odradek.broker.mirror.groups.Committed;
-import dev.odradek.broker.mirror.topics.OpenTransaction;
+import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.metadata.TopicMirror;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ class TwoClusters {
     final ModelCluster source = new ModelCluster(loop, true);
     final ModelCluster target = new ModelCluster(loop, false);
     final ModelCluster.Topic orders = source.create("orders", 10);
-    final List<OpenTransaction> aborted = new ArrayList<>();
+    final List<UnfinishedTransaction> aborted = new ArrayList<>();
     private final RandomGenerator random = new SplittableRandom(1);
 
     Mirror run() {

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// A request and its response.
-record ApiPair(Schema request, Schema response) {
+record ApiPair(KafkaSchema request, KafkaSchema response) {
 
     ApiPair {
         if (request.apiKey() != response.apiKey()
@@ -19,20 +19,20 @@ record ApiPair(Schema request, Schema response) {
     }
 
     /// Returns all pairs, sorted by API key.
-    static List<ApiPair> pairs(List<Schema> schemas) {
-        Map<String, Schema> responses =
+    static List<ApiPair> pairs(List<KafkaSchema> schemas) {
+        Map<String, KafkaSchema> responses =
                 schemas.stream()
                         .filter(schema -> schema.kind().equals("response"))
-                        .collect(Collectors.toMap(Schema::apiName, Function.identity()));
+                        .collect(Collectors.toMap(KafkaSchema::apiName, Function.identity()));
         return schemas.stream()
                 .filter(schema -> schema.kind().equals("request"))
-                .sorted(Comparator.comparingInt(Schema::apiKey))
+                .sorted(Comparator.comparingInt(KafkaSchema::apiKey))
                 .map(request -> new ApiPair(request, responseTo(request, responses)))
                 .toList();
     }
 
-    private static Schema responseTo(Schema request, Map<String, Schema> responses) {
-        Schema response = responses.get(request.apiName());
+    private static KafkaSchema responseTo(KafkaSchema request, Map<String, KafkaSchema> responses) {
+        KafkaSchema response = responses.get(request.apiName());
         if (response == null) {
             throw new IllegalArgumentException(request.name() + " has no response");
         }

@@ -49,9 +49,9 @@ final class ApisSource {
         return out.toString();
     }
 
-    private static void constant(JavaText out, ApiPair api, Versions implemented) {
-        Schema request = api.request();
-        Schema response = api.response();
+    private static void constant(JavaText out, ApiPair api, SchemaVersions implemented) {
+        KafkaSchema request = api.request();
+        KafkaSchema response = api.response();
         out.line(
                 "public static final Api<%s, %s> %s ="
                         .formatted(request.name(), response.name(), api.constant()));
@@ -77,7 +77,7 @@ final class ApisSource {
         out.line("");
     }
 
-    private static String headerVersions(Schema schema) {
+    private static String headerVersions(KafkaSchema schema) {
         return schema.headerVersions().byVersion().stream()
                 .map(String::valueOf)
                 .collect(Collectors.joining(", ", "new short[] {", "}"));

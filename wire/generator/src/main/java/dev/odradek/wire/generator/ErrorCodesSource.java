@@ -9,9 +9,9 @@ import java.util.Objects;
 /// Writes the method that searches a response for an error code at any depth.
 final class ErrorCodesSource {
 
-    private final Schema schema;
+    private final KafkaSchema schema;
 
-    ErrorCodesSource(Schema schema) {
+    ErrorCodesSource(KafkaSchema schema) {
         this.schema = schema;
     }
 

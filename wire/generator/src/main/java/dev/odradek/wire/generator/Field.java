@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 record Field(
         String name,
         FieldType type,
-        Versions versions,
-        Versions nullable,
+        SchemaVersions versions,
+        SchemaVersions nullable,
         int tag,
         boolean ignorable,
         boolean neverCompact,

@@ -6,7 +6,7 @@ enum Flexibility {
     SOMETIMES,
     NEVER;
 
-    static Flexibility of(Schema schema, Struct struct) {
+    static Flexibility of(KafkaSchema schema, Struct struct) {
         if (schema.flexible().and(struct.versions()).isEmpty()) {
             return NEVER;
         }
@@ -26,7 +26,7 @@ enum Flexibility {
     }
 
     /// Writes the declaration of the variable `flexible` if [#expression] may refer to it.
-    void declare(JavaText out, Schema schema, Struct struct) {
+    void declare(JavaText out, KafkaSchema schema, Struct struct) {
         if (this == SOMETIMES) {
             out.line(
                     "boolean flexible = %s;"

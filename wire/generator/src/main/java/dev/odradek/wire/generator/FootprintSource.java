@@ -9,9 +9,9 @@ final class FootprintSource {
     /// An upper bound for the tag and the size that precede a tagged field.
     private static final int TAG_BYTES = 8;
 
-    private final Schema schema;
+    private final KafkaSchema schema;
 
-    FootprintSource(Schema schema) {
+    FootprintSource(KafkaSchema schema) {
         this.schema = schema;
     }
 

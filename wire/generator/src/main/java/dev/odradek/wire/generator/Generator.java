@@ -32,7 +32,7 @@ public final class Generator {
             throw new IllegalArgumentException(
                     "Expected arguments: schema folder, output folder, Kafka release [, version]");
         }
-        List<Schema> schemas = readAll(Path.of(args[0]));
+        List<KafkaSchema> schemas = readAll(Path.of(args[0]));
         OutputFolder output = new OutputFolder(Path.of(args[1]));
         new Generator(args[2], output).writeAll(schemas, Overlay.load(), VersionTable.load());
         String version = args.length == 4 ? args[3] : "unreleased";
@@ -40,7 +40,7 @@ public final class Generator {
         output.deleteOthers();
     }
 
-    private static List<Schema> readAll(Path folder) throws IOException {
+    private static List<KafkaSchema> readAll(Path folder) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.walk(folder)) {
             files = all.filter(file -> file.toString().endsWith(".json")).sorted().toList();
@@ -52,11 +52,11 @@ public final class Generator {
                 legacyTexts.add(Files.readString(file));
             }
         }
-        SchemaReader reader = new SchemaReader(legacyTexts);
-        List<Schema> schemas = new ArrayList<>();
+        KafkaSchemaReader reader = new KafkaSchemaReader(legacyTexts);
+        List<KafkaSchema> schemas = new ArrayList<>();
         for (Path file : files) {
             String artifact = folder.relativize(file).getName(0).toString();
-            Schema schema = file.startsWith(legacy) ? null : reader.read(file, artifact);
+            KafkaSchema schema = file.startsWith(legacy) ? null : reader.read(file, artifact);
             if (schema != null) {
                 schemas.add(schema);
             }
@@ -67,9 +67,9 @@ public final class Generator {
         return schemas;
     }
 
-    private void writeAll(List<Schema> schemas, Overlay overlay, VersionTable table)
+    private void writeAll(List<KafkaSchema> schemas, Overlay overlay, VersionTable table)
             throws IOException {
-        for (Schema schema : schemas) {
+        for (KafkaSchema schema : schemas) {
             String home = packageOf(schema);
             output.write(home, schema.name(), MessageSource.of(schema, home, kafkaRelease));
         }
@@ -83,7 +83,7 @@ public final class Generator {
                 "ErrorReplies",
                 ErrorRepliesSource.of(implemented, overlay, MESSAGES, kafkaRelease));
         for (ApiPair api : apis) {
-            for (Schema schema : List.of(api.request(), api.response())) {
+            for (KafkaSchema schema : List.of(api.request(), api.response())) {
                 output.write(
                         JSON,
                         JsonSource.className(schema),
@@ -103,18 +103,18 @@ public final class Generator {
                         + " the consumer protocol's embedded messages.");
     }
 
-    private static void checkHeaders(List<Schema> schemas, String kind, String headerName) {
-        Schema header =
+    private static void checkHeaders(List<KafkaSchema> schemas, String kind, String headerName) {
+        KafkaSchema header =
                 schemas.stream()
                         .filter(schema -> schema.name().equals(headerName))
                         .findAny()
                         .orElseThrow(() -> new IllegalArgumentException("Missing " + headerName));
-        for (Schema schema : of(schemas, header.artifact(), kind)) {
+        for (KafkaSchema schema : of(schemas, header.artifact(), kind)) {
             schema.headerVersions().checkDefinedBy(header, schema.name());
         }
     }
 
-    private void writeRegistries(List<Schema> schemas) throws IOException {
+    private void writeRegistries(List<KafkaSchema> schemas) throws IOException {
         RegistrySource registries = new RegistrySource(kafkaRelease);
         output.write(
                 METADATA,
@@ -127,7 +127,7 @@ public final class Generator {
     }
 
     private void writeCoordinatorRegistry(
-            RegistrySource registries, List<Schema> schemas, String artifact, String name)
+            RegistrySource registries, List<KafkaSchema> schemas, String artifact, String name)
             throws IOException {
         output.write(
                 COORDINATOR,
@@ -139,14 +139,14 @@ public final class Generator {
                         of(schemas, artifact, "coordinator-value")));
     }
 
-    private static List<Schema> of(List<Schema> schemas, String artifact, String kind) {
+    private static List<KafkaSchema> of(List<KafkaSchema> schemas, String artifact, String kind) {
         return schemas.stream()
                 .filter(schema -> schema.artifact().equals(artifact) && schema.kind().equals(kind))
-                .sorted(Comparator.comparingInt(Schema::apiKey))
+                .sorted(Comparator.comparingInt(KafkaSchema::apiKey))
                 .toList();
     }
 
-    private static String packageOf(Schema schema) {
+    private static String packageOf(KafkaSchema schema) {
         return switch (schema.kind()) {
             case "request", "response", "header" -> MESSAGES;
             case "metadata" -> METADATA;

@@ -23,7 +23,7 @@ record HeaderVersions(List<Integer> byVersion) {
     /// Reads the header versions of a definition, or derives them if it states none.
     ///
     /// @param flexible the flexible versions of the message
-    static HeaderVersions of(JsonNode definition, Versions flexible) {
+    static HeaderVersions of(JsonNode definition, SchemaVersions flexible) {
         String name = definition.path("name").asText();
         String kind = definition.path("type").asText();
         JsonNode stated = definition.get(KEY);
@@ -47,18 +47,19 @@ record HeaderVersions(List<Integer> byVersion) {
     }
 
     private static HeaderVersions parse(String name, JsonNode stated) {
-        Map<Versions, Integer> byRange =
+        Map<SchemaVersions, Integer> byRange =
                 new TreeMap<>(
-                        Comparator.comparingInt(Versions::lowest)
-                                .thenComparingInt(Versions::highest));
+                        Comparator.comparingInt(SchemaVersions::lowest)
+                                .thenComparingInt(SchemaVersions::highest));
         for (Map.Entry<String, JsonNode> entry : stated.properties()) {
             byRange.put(
-                    Versions.parse(entry.getKey()), Integer.parseInt(entry.getValue().asText()));
+                    SchemaVersions.parse(entry.getKey()),
+                    Integer.parseInt(entry.getValue().asText()));
         }
         List<Integer> byVersion = new ArrayList<>();
         int next = 0;
-        for (Map.Entry<Versions, Integer> entry : byRange.entrySet()) {
-            Versions range = entry.getKey();
+        for (Map.Entry<SchemaVersions, Integer> entry : byRange.entrySet()) {
+            SchemaVersions range = entry.getKey();
             if (range.isEmpty() || range.lowest() != next) {
                 throw badRanges(name);
             }
@@ -66,7 +67,7 @@ record HeaderVersions(List<Integer> byVersion) {
             byVersion.addAll(Collections.nCopies(count, entry.getValue()));
             next = range.highest() + 1;
         }
-        if (byRange.keySet().stream().noneMatch(Versions::isOpenEnded)) {
+        if (byRange.keySet().stream().noneMatch(SchemaVersions::isOpenEnded)) {
             throw badRanges(name);
         }
         return new HeaderVersions(byVersion);
@@ -80,7 +81,7 @@ record HeaderVersions(List<Integer> byVersion) {
     /// Checks that the definition of the header has all these versions.
     ///
     /// @param message the name of the request or response
-    void checkDefinedBy(Schema header, String message) {
+    void checkDefinedBy(KafkaSchema header, String message) {
         for (int version : byVersion) {
             if (!header.versions().contains(version)) {
                 throw new IllegalArgumentException(

@@ -15,18 +15,18 @@ final class JsonSource {
     private static final Set<String> SECRETS =
             Set.of("hmac", "salt", "saltedPassword", "authBytes", "requestPrincipal");
 
-    private final Schema schema;
+    private final KafkaSchema schema;
 
-    private JsonSource(Schema schema) {
+    private JsonSource(KafkaSchema schema) {
         this.schema = schema;
     }
 
-    static String className(Schema schema) {
+    static String className(KafkaSchema schema) {
         return schema.name() + "Json";
     }
 
     /// Returns the source of the class for one message.
-    static String of(Schema schema, String javaPackage, String messages, String kafkaRelease) {
+    static String of(KafkaSchema schema, String javaPackage, String messages, String kafkaRelease) {
         JavaText out = new JavaText();
         out.line(
                 "// Generated from %s.json of Apache Kafka %s."
@@ -65,13 +65,13 @@ final class JsonSource {
         return out.toString();
     }
 
-    private static void registry(JavaText out, String kind, List<Schema> schemas) {
+    private static void registry(JavaText out, String kind, List<KafkaSchema> schemas) {
         out.line("/// Writes a %s as an object, with the fields of `version`.".formatted(kind));
         out.open(
                 "public static void %s(Message message, short version, JsonText out)"
                         .formatted(kind));
         out.open("switch (message.apiKey())");
-        for (Schema schema : schemas) {
+        for (KafkaSchema schema : schemas) {
             out.line(
                     "case %d -> %s.write((%s) message, version, out);"
                             .formatted(schema.apiKey(), className(schema), schema.name()));

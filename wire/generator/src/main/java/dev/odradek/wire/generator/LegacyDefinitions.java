@@ -29,8 +29,9 @@ final class LegacyDefinitions {
         if (legacy == null || request == null || !wasServedByBrokers(request)) {
             return;
         }
-        Versions valid = versions(current, "validVersions");
-        var removed = new Versions(versions(legacy, "validVersions").lowest(), valid.lowest() - 1);
+        SchemaVersions valid = versions(current, "validVersions");
+        var removed =
+                new SchemaVersions(versions(legacy, "validVersions").lowest(), valid.lowest() - 1);
         if (!removed.isEmpty()) {
             ((ObjectNode) current).put("validVersions", removed.lowest() + "-" + valid.highest());
             restoreFields(current, legacy, removed);
@@ -38,7 +39,7 @@ final class LegacyDefinitions {
     }
 
     private static boolean wasServedByBrokers(JsonNode request) {
-        Versions valid = versions(request, "validVersions");
+        SchemaVersions valid = versions(request, "validVersions");
         boolean hasStableVersion =
                 valid.lowest() < valid.highest()
                         || !request.path("latestVersionUnstable").asBoolean();
@@ -48,13 +49,13 @@ final class LegacyDefinitions {
                         .anyMatch(each -> each.asText().equals("broker"));
     }
 
-    private static void restoreFields(JsonNode current, JsonNode legacy, Versions removed) {
+    private static void restoreFields(JsonNode current, JsonNode legacy, SchemaVersions removed) {
         if (!(current.get("fields") instanceof ArrayNode fields)) {
             return;
         }
         int next = 0;
         for (JsonNode field : legacy.path("fields")) {
-            Versions used = versions(field, "versions").and(removed);
+            SchemaVersions used = versions(field, "versions").and(removed);
             if (used.isEmpty()) {
                 continue;
             }
@@ -77,7 +78,7 @@ final class LegacyDefinitions {
         return node.path("name").asText();
     }
 
-    private static Versions versions(JsonNode node, String key) {
-        return Versions.parse(node.path(key).asText("none"));
+    private static SchemaVersions versions(JsonNode node, String key) {
+        return SchemaVersions.parse(node.path(key).asText("none"));
     }
 }

@@ -31,16 +31,16 @@ final class MessageSource {
                             Map.entry("Objects", "java.util.Objects"),
                             Map.entry("Nullable", "org.jspecify.annotations.Nullable")));
 
-    private final Schema schema;
+    private final KafkaSchema schema;
 
-    MessageSource(Schema schema) {
+    MessageSource(KafkaSchema schema) {
         this.schema = schema;
     }
 
     /// Returns the source of the whole file.
     ///
     /// @param kafkaRelease the Kafka release, such as `4.3.1`
-    static String of(Schema schema, String javaPackage, String kafkaRelease) {
+    static String of(KafkaSchema schema, String javaPackage, String kafkaRelease) {
         JavaText body = new JavaText();
         new MessageSource(schema).message(body);
         JavaText file = new JavaText();

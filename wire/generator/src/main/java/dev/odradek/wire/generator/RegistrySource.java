@@ -12,7 +12,7 @@ final class RegistrySource {
     }
 
     /// Returns the source of the registry for metadata records, which are values with a type.
-    String metadata(String javaPackage, List<Schema> records) {
+    String metadata(String javaPackage, List<KafkaSchema> records) {
         JavaText out = head(javaPackage, false);
         out.line("/// Reads the records of the metadata log by type.");
         out.open("public final class MetadataRecords").line("");
@@ -36,7 +36,8 @@ final class RegistrySource {
 
     /// Returns the source of a registry for coordinator records, whose key determines the value
     /// type.
-    String coordinator(String javaPackage, String name, List<Schema> keys, List<Schema> values) {
+    String coordinator(
+            String javaPackage, String name, List<KafkaSchema> keys, List<KafkaSchema> values) {
         JavaText out = head(javaPackage, true);
         out.line("/// Reads keys and values by the type at the start of a record's key.");
         out.open("public final class " + name).line("");
@@ -46,7 +47,7 @@ final class RegistrySource {
         out.line("/// @return null if the type is not known");
         out.open("public static @Nullable Message readKey(MessageReader reader, short type)");
         out.open("return switch (type)");
-        for (Schema key : keys) {
+        for (KafkaSchema key : keys) {
             out.line(
                     "case %s.API_KEY -> %s.read(reader, (short) 0);"
                             .formatted(key.name(), key.name()));
@@ -85,9 +86,13 @@ final class RegistrySource {
     }
 
     private static void readSwitch(
-            JavaText out, String subject, List<Schema> records, String arguments, String what) {
+            JavaText out,
+            String subject,
+            List<KafkaSchema> records,
+            String arguments,
+            String what) {
         out.open("return switch (" + subject + ")");
-        for (Schema record : records) {
+        for (KafkaSchema record : records) {
             out.line(
                     "case %s.API_KEY -> %s.read(%s);"
                             .formatted(record.name(), record.name(), arguments));

@@ -7,7 +7,7 @@ import java.util.List;
 /// @param name the name of its Java class
 /// @param versions the message versions that can contain it
 /// @param fields the fields in wire order, including tagged ones
-record Struct(String name, Versions versions, List<Field> fields) {
+record Struct(String name, SchemaVersions versions, List<Field> fields) {
 
     List<Field> taggedFields() {
         return fields.stream()

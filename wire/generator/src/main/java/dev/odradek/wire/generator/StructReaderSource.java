@@ -8,11 +8,11 @@ import java.util.List;
 /// Writes the constructor that reads a struct.
 final class StructReaderSource {
 
-    private final Schema schema;
+    private final KafkaSchema schema;
     private final Struct struct;
     private final Flexibility flexibility;
 
-    StructReaderSource(Schema schema, Struct struct) {
+    StructReaderSource(KafkaSchema schema, Struct struct) {
         this.schema = schema;
         this.struct = struct;
         this.flexibility = Flexibility.of(schema, struct);
@@ -47,7 +47,7 @@ final class StructReaderSource {
     /// versions share one version check.
     private void plainFields(JavaText out, List<Field> fields) {
         for (int from = 0; from < fields.size(); ) {
-            Versions versions = fields.get(from).versions();
+            SchemaVersions versions = fields.get(from).versions();
             int until = from + 1;
             while (until < fields.size() && fields.get(until).versions().equals(versions)) {
                 until++;
@@ -57,7 +57,7 @@ final class StructReaderSource {
         }
     }
 
-    private void sameVersions(JavaText out, Versions versions, List<Field> fields) {
+    private void sameVersions(JavaText out, SchemaVersions versions, List<Field> fields) {
         boolean always = versions.covers(struct.versions());
         if (!always) {
             out.open("if (" + versions.condition(struct.versions()) + ")");
@@ -155,7 +155,7 @@ final class StructReaderSource {
     }
 
     private void tagSection(JavaText out, List<Field> tagged) {
-        Versions flexibleVersions = struct.versions().and(schema.flexible());
+        SchemaVersions flexibleVersions = struct.versions().and(schema.flexible());
         out.line("int tagCount = reader.readTagCount();");
         out.line("int tag = -1;");
         out.open("for (int t = 0; t < tagCount; t++)");

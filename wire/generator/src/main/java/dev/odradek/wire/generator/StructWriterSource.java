@@ -14,11 +14,11 @@ final class StructWriterSource {
                     "MetadataResponse.errorCode",
                     "AssignReplicasToDirsResponse.PartitionData.errorCode");
 
-    private final Schema schema;
+    private final KafkaSchema schema;
     private final Struct struct;
     private final Flexibility flexibility;
 
-    StructWriterSource(Schema schema, Struct struct) {
+    StructWriterSource(KafkaSchema schema, Struct struct) {
         this.schema = schema;
         this.struct = struct;
         this.flexibility = Flexibility.of(schema, struct);
@@ -186,7 +186,7 @@ final class StructWriterSource {
             out.line("writer.writeTagSection(this.unknownTaggedFields);");
             return;
         }
-        Versions flexibleVersions = struct.versions().and(schema.flexible());
+        SchemaVersions flexibleVersions = struct.versions().and(schema.flexible());
         out.line("int tagCount = this.unknownTaggedFields.size();");
         for (Field field : tagged) {
             out.open("if (" + present(field, flexibleVersions) + ")");
@@ -220,7 +220,7 @@ final class StructWriterSource {
                         .formatted(interleaved ? "unknown" : "0"));
     }
 
-    private static String present(Field field, Versions flexibleVersions) {
+    private static String present(Field field, SchemaVersions flexibleVersions) {
         String differs = Defaults.differs(field);
         if (field.versions().covers(flexibleVersions)) {
             return differs;
@@ -235,7 +235,7 @@ final class StructWriterSource {
     }
 
     /// Whether, in some version, an unknown tag can come before a known one.
-    private static boolean isInterleaved(List<Field> tagged, Versions among) {
+    private static boolean isInterleaved(List<Field> tagged, SchemaVersions among) {
         for (int version = among.lowest(); version <= among.highest(); version++) {
             int expected = 0;
             for (Field field : tagged) {

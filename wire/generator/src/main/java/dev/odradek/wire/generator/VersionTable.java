@@ -15,7 +15,7 @@ import java.util.Objects;
 /// implements.
 ///
 /// @param byApi the versions by API name, such as `ListOffsets`
-record VersionTable(Map<String, Versions> byApi) {
+record VersionTable(Map<String, SchemaVersions> byApi) {
 
     private static final String RESOURCE = "implemented-versions.txt";
 
@@ -30,7 +30,7 @@ record VersionTable(Map<String, Versions> byApi) {
 
     /// Parses rows of an API name and a version range. Skips empty lines and `#` comments.
     static VersionTable parse(String text) {
-        Map<String, Versions> byApi = new LinkedHashMap<>();
+        Map<String, SchemaVersions> byApi = new LinkedHashMap<>();
         for (String line : text.lines().map(String::strip).toList()) {
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
@@ -39,7 +39,7 @@ record VersionTable(Map<String, Versions> byApi) {
                 throw badRow(line, "is not an API name followed by a version range");
             }
             String api = line.substring(0, line.indexOf(' '));
-            if (byApi.put(api, Versions.parse(line.substring(api.length()))) != null) {
+            if (byApi.put(api, SchemaVersions.parse(line.substring(api.length()))) != null) {
                 throw badRow(api, "occurs twice");
             }
         }
@@ -62,13 +62,13 @@ record VersionTable(Map<String, Versions> byApi) {
     }
 
     /// Returns the row of an implemented API.
-    Versions versions(ApiPair api) {
+    SchemaVersions versions(ApiPair api) {
         return Objects.requireNonNull(byApi.get(api.request().apiName()));
     }
 
     private void check(ApiPair api) {
-        Schema request = api.request();
-        Versions row = versions(api);
+        KafkaSchema request = api.request();
+        SchemaVersions row = versions(api);
         // Kafka may still change the format of an unstable version, so no row may include one.
         int highestStable =
                 request.versions().highest() - (request.latestVersionUnstable() ? 1 : 0);

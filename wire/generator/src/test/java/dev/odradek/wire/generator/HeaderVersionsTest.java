@@ -62,7 +62,7 @@ class HeaderVersionsTest {
 
     @Test
     void rejectsUndefinedHeaderVersion() throws IOException {
-        Schema header = schema("RequestHeader", "header", "2+", "");
+        KafkaSchema header = schema("RequestHeader", "header", "2+", "");
         HeaderVersions stated = request("{'0-1': '1', '2+': '4'}").headerVersions();
 
         assertThatIllegalArgumentException()
@@ -70,16 +70,16 @@ class HeaderVersionsTest {
                 .withMessageStartingWith("ParcelRequest uses version 4 of RequestHeader");
     }
 
-    private static Schema request(String stated) throws IOException {
+    private static KafkaSchema request(String stated) throws IOException {
         return schema("ParcelRequest", "request", "2+", "'headerVersions': " + stated + ",");
     }
 
-    private static Schema schema(String name, String kind, String flexible, String moreKeys)
+    private static KafkaSchema schema(String name, String kind, String flexible, String moreKeys)
             throws IOException {
         String text =
                 "{%s 'name': '%s', 'type': '%s', 'validVersions': '0-3', 'flexibleVersions': '%s'}"
                         .formatted(moreKeys, name, kind, flexible);
         return Objects.requireNonNull(
-                new SchemaReader(List.of()).parse(text.replace('\'', '"'), "our-own"));
+                new KafkaSchemaReader(List.of()).parse(text.replace('\'', '"'), "our-own"));
     }
 }

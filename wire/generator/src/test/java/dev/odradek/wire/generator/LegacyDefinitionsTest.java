@@ -16,9 +16,9 @@ class LegacyDefinitionsTest {
 
     @Test
     void restoresRemovedVersionsWithTheirFieldsInPlace() throws IOException {
-        Schema schema = withLegacy(request("0-2", "broker", "First 0+", "Gone 1", "Last 1+"));
+        KafkaSchema schema = withLegacy(request("0-2", "broker", "First 0+", "Gone 1", "Last 1+"));
 
-        assertThat(schema.versions()).isEqualTo(new Versions(0, 3));
+        assertThat(schema.versions()).isEqualTo(new SchemaVersions(0, 3));
         assertThat(schema.lowestCurrentVersion()).isEqualTo(2);
         assertThat(schema.root().fields())
                 .extracting(Field::name)
@@ -28,7 +28,7 @@ class LegacyDefinitionsTest {
     @Test
     void leavesRequestsBetweenNodesAlone() throws IOException {
         assertThat(withLegacy(request("0-2", "controller", "First 0+", "Last 1+")).versions())
-                .isEqualTo(new Versions(2, 3));
+                .isEqualTo(new SchemaVersions(2, 3));
     }
 
     @ParameterizedTest
@@ -39,8 +39,9 @@ class LegacyDefinitionsTest {
                         "The definitions of ParcelRequest disagree about the field");
     }
 
-    private static Schema withLegacy(String legacy) throws IOException {
-        return Objects.requireNonNull(new SchemaReader(List.of(legacy)).parse(CURRENT, "our-own"));
+    private static KafkaSchema withLegacy(String legacy) throws IOException {
+        return Objects.requireNonNull(
+                new KafkaSchemaReader(List.of(legacy)).parse(CURRENT, "our-own"));
     }
 
     /// @param fields a name and a version range for each field

@@ -19,9 +19,9 @@ class MessageSourceTest {
     @ParameterizedTest
     @ValueSource(strings = {"ParcelRequest", "DepotRecord"})
     void generatedSourceMatchesGoldenFile(String name) throws IOException {
-        Schema schema =
+        KafkaSchema schema =
                 Objects.requireNonNull(
-                        new SchemaReader(List.of())
+                        new KafkaSchemaReader(List.of())
                                 .read(RESOURCES.resolve(name + ".json"), "our-own"));
 
         String text = MessageSource.of(schema, "dev.odradek.sample", "1.2.3");

@@ -49,7 +49,7 @@ class VersionTableTest {
                 new ApiPair(schema("LetterRequest", true), schema("LetterResponse", false)));
     }
 
-    private static Schema schema(String name, boolean unstable) throws IOException {
+    private static KafkaSchema schema(String name, boolean unstable) throws IOException {
         String text =
                 """
                 {"name": "%s", "type": "%s", "latestVersionUnstable": %s,
@@ -57,6 +57,6 @@ class VersionTableTest {
                 """
                         .formatted(
                                 name, name.endsWith("Request") ? "request" : "response", unstable);
-        return Objects.requireNonNull(new SchemaReader(List.of()).parse(text, "our-own"));
+        return Objects.requireNonNull(new KafkaSchemaReader(List.of()).parse(text, "our-own"));
     }
 }

@@ -14,7 +14,7 @@ import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.BalancerConfig;
-import dev.odradek.controller.spi.ConfigRules;
+import dev.odradek.controller.spi.ConfigDefinitions;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
 import dev.odradek.wire.ErrorCode;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives the controller the validation rules and defaults of the settings table. Source: Kafka
 /// ControllerConfigurationValidator and KafkaConfigSchema.
-public final class ClusterConfigRules implements ConfigRules {
+public final class ClusterConfigRules implements ConfigDefinitions {
     private final Supplier<BrokerConfig> node;
     private final List<String> taskAssignors;
     private volatile @Nullable ParsedBalancer parsedBalancer;

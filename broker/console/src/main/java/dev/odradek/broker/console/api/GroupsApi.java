@@ -20,7 +20,7 @@ import dev.odradek.broker.console.cluster.GroupListing;
 import dev.odradek.broker.console.cluster.GroupListing.Item;
 import dev.odradek.broker.console.cluster.GroupMembers;
 import dev.odradek.broker.console.cluster.GroupMembers.Member;
-import dev.odradek.broker.console.cluster.GroupOffsets;
+import dev.odradek.broker.console.cluster.GroupOffsetsClient;
 import dev.odradek.broker.console.cluster.Groups;
 import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.cluster.OffsetDeletion;
@@ -63,7 +63,7 @@ public final class GroupsApi {
         this.permissions = permissions;
         this.topics = topics;
         this.groups = groups;
-        var committed = new GroupOffsets(requests, node::image);
+        var committed = new GroupOffsetsClient(requests, node::image);
         this.resets = new OffsetResets(permissions, topics, offsets, committed);
         this.deletion = new OffsetDeletion(committed);
         this.lags =

@@ -8,7 +8,7 @@ import static dev.odradek.metadata.ResourceType.TOPIC;
 import dev.odradek.broker.console.cluster.ConsolePermissions;
 import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.GroupListing.Item;
-import dev.odradek.broker.console.cluster.GroupOffsets;
+import dev.odradek.broker.console.cluster.GroupOffsetsClient;
 import dev.odradek.broker.console.cluster.Offsets;
 import dev.odradek.broker.console.cluster.Topics;
 import dev.odradek.broker.console.json.ConsoleException;
@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Previews and applies resets of a group's offsets.
 record OffsetResets(
-        ConsolePermissions permissions, Topics topics, Offsets offsets, GroupOffsets committed) {
+        ConsolePermissions permissions,
+        Topics topics,
+        Offsets offsets,
+        GroupOffsetsClient committed) {
     private static final long SHIFT_MAX = Long.MAX_VALUE / 2;
 
     /// The fields of the input's `to`. `offsets` has an offset for each topic and partition, so

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import dev.odradek.broker.console.cluster.GroupBatches.Source;
 import dev.odradek.broker.console.cluster.GroupListing.Item;
 import dev.odradek.broker.console.cluster.GroupMembers.Member;
-import dev.odradek.broker.console.cluster.GroupOffsets.Position;
+import dev.odradek.broker.console.cluster.GroupOffsetsClient.Position;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.metrics.lag.Lag;
 import dev.odradek.broker.metrics.lag.LagSum;
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /// Combines the positions of groups with their lag. A partition that is assigned to a member counts
 /// even without a committed offset, because the member may be failing on its first record.
-public record GroupLags(LagSurveys surveys, GroupOffsets committed, Topics topics) {
+public record GroupLags(LagSurveys surveys, GroupOffsetsClient committed, Topics topics) {
     /// The states in which a classic group reports no assignments. Source: Kafka GroupState.
     private static final Set<String> REBALANCING =
             Set.of("PreparingRebalance", "CompletingRebalance");
@@ -89,7 +89,9 @@ public record GroupLags(LagSurveys surveys, GroupOffsets committed, Topics topic
         return new Details(
                 total,
                 rows.stream()
-                        .sorted(Comparator.comparing(PartitionLag::partition, GroupOffsets.ORDER))
+                        .sorted(
+                                Comparator.comparing(
+                                        PartitionLag::partition, GroupOffsetsClient.ORDER))
                         .toList(),
                 positions.size() - rows.size());
     }
@@ -152,7 +154,7 @@ public record GroupLags(LagSurveys surveys, GroupOffsets committed, Topics topic
             Totals totals,
             BiConsumer<String, Map<TopicPartition, Position>> onGroup) {
         Source source = Source.of(batch.getFirst());
-        GroupOffsets.Fetched fetched =
+        GroupOffsetsClient.Fetched fetched =
                 committed.of(user, source, batch.stream().map(Item::id).toList());
         if (fetched.isIncomplete()) {
             totals.missing().add(source.coordinator());

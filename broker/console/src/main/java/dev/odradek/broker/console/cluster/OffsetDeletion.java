@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes the offsets that a group of any type has in one topic.
-public record OffsetDeletion(GroupOffsets committed) {
+public record OffsetDeletion(GroupOffsetsClient committed) {
     /// @return the number of deleted offsets
     /// @throws ConsoleException if there are none, or the group still reads the topic
     public int run(ConsoleUser user, GroupListing.Item group, String topic) {

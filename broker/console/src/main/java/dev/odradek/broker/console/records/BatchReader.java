@@ -63,7 +63,7 @@ final class BatchReader {
     /// @throws ConsoleException if the batch takes too long
     @Nullable String read(
             int partition,
-            FetchedBatches batches,
+            BrowsedBatches batches,
             int index,
             long from,
             long until,
@@ -130,7 +130,7 @@ final class BatchReader {
     }
 
     private ScannedRecord current(
-            int partition, FetchedBatches batches, int index, RecordContent content) {
+            int partition, BrowsedBatches batches, int index, RecordContent content) {
         TransactionOutcome outcome = batches.outcome(index);
         RecordBatchView batch = batches.batch(index);
         return new ScannedRecord(

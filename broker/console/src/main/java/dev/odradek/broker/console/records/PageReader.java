@@ -47,7 +47,7 @@ final class PageReader {
         if (page.isEmpty() && !active.isEmpty() && throttledMs > 0) {
             throw ConsoleException.throttled(throttledMs);
         }
-        List<ScannedRecord> records = TransactionMarkers.resolve(leaders, page.toList());
+        List<ScannedRecord> records = MarkerLookup.resolve(leaders, page.toList());
         return isBackward ? records.reversed() : records;
     }
 

@@ -117,7 +117,7 @@ final class PartitionScan {
         if (data.lastStableOffset() >= 0) {
             lastStableOffset = data.lastStableOffset();
         }
-        var batches = new FetchedBatches(data, fetch.offset(), fetch.isCommitted());
+        var batches = new BrowsedBatches(data, fetch.offset(), fetch.isCommitted());
         needsRefetch =
                 batches.count() == 0 && fetch.isCommitted() && fetch.offset() >= lastStableOffset;
         if (needsRefetch) {
@@ -135,7 +135,7 @@ final class PartitionScan {
         return true;
     }
 
-    private void readForward(FetchedBatches batches, BatchReader reader, Deadline deadline) {
+    private void readForward(BrowsedBatches batches, BatchReader reader, Deadline deadline) {
         Predicate<ScannedRecord> keep =
                 record -> {
                     found.add(record);
@@ -161,7 +161,7 @@ final class PartitionScan {
     }
 
     private void readBackward(
-            FetchedBatches batches, long fetchOffset, BatchReader reader, Deadline deadline) {
+            BrowsedBatches batches, long fetchOffset, BatchReader reader, Deadline deadline) {
         long fetchedUntil = batches.endOffset(batches.count() - 1);
         if (fetchedUntil < until) {
             long fitting = (long) (WINDOW_FILL * (double) (fetchedUntil - fetchOffset));
@@ -194,7 +194,7 @@ final class PartitionScan {
 
     /// Reads one batch from offset `start` on, and queues its newest records.
     private void readBackward(
-            FetchedBatches batches,
+            BrowsedBatches batches,
             int index,
             long start,
             BatchReader reader,

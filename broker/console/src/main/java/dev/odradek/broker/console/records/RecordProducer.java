@@ -18,7 +18,7 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceRequest.PartitionProduceData;
 import dev.odradek.wire.message.ProduceRequest.TopicProduceData;
-import dev.odradek.wire.record.KeyHash;
+import dev.odradek.wire.record.Murmur2;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -185,6 +185,6 @@ public final class RecordProducer {
             throw ConsoleException.of(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, topic.name() + " has no partitions");
         }
-        return key == null ? random.nextInt(count) : KeyHash.partitionOf(key, count);
+        return key == null ? random.nextInt(count) : Murmur2.partitionOf(key, count);
     }
 }

@@ -150,7 +150,7 @@ public final class RecordSearch {
             isUnordered = matches.isFull() && !waiting.isEmpty();
             removeEndedScans();
         }
-        return TransactionMarkers.resolve(leaders, matches.toList());
+        return MarkerLookup.resolve(leaders, matches.toList());
     }
 
     private boolean mayFetch(BatchReader reader, Deadline deadline) {

@@ -71,7 +71,7 @@ final class Scans {
         }
         for (PartitionScan scan : round) {
             PartitionData data = results.get(scan.partition());
-            if (data != null && !FetchedBatches.isUsable(data) && recover(leaders, scan, data)) {
+            if (data != null && !BrowsedBatches.isUsable(data) && recover(leaders, scan, data)) {
                 advanced.add(scan);
             }
         }
@@ -89,7 +89,7 @@ final class Scans {
         for (PartitionScan scan : round) {
             PartitionData data = results.get(scan.partition());
             if (data != null
-                    && FetchedBatches.isUsable(data)
+                    && BrowsedBatches.isUsable(data)
                     && scan.accept(data, reader, reading)) {
                 advanced.add(scan);
                 if (reading.hasPassed()) {

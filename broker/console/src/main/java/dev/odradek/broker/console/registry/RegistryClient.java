@@ -67,15 +67,15 @@ final class RegistryClient {
 
     /// Returns the JSON object at `path`, or null if the registry has none.
     ///
-    /// @throws RegistryException if every URL failed
+    /// @throws RegistryUnavailableException if every URL failed
     /// @throws DecodingException if this object is forbidden or too large
-    @Nullable Map<String, Object> get(String path) throws RegistryException {
+    @Nullable Map<String, Object> get(String path) throws RegistryUnavailableException {
         int first = preferred;
         for (int attempt = 1; ; attempt++) {
             String url = urls.get((first + attempt - 1) % urls.size());
             try {
                 return get(url, path);
-            } catch (RegistryException e) {
+            } catch (RegistryUnavailableException e) {
                 String cause = e.getCause() == null ? "" : " (" + e.getCause() + ")";
                 boolean isLast = attempt == urls.size();
                 String next =
@@ -101,7 +101,8 @@ final class RegistryClient {
         }
     }
 
-    private @Nullable Map<String, Object> get(String url, String path) throws RegistryException {
+    private @Nullable Map<String, Object> get(String url, String path)
+            throws RegistryUnavailableException {
         long deadlineMs = clock.monotonicMs() + timeoutMs;
         try {
             HttpURLConnection connection = open(url + path);
@@ -111,9 +112,10 @@ final class RegistryClient {
                 connection.disconnect();
             }
         } catch (IOException e) {
-            throw new RegistryException(describe(e), e);
+            throw new RegistryUnavailableException(describe(e), e);
         } catch (InvalidSettingException e) {
-            throw new RegistryException("has invalid TLS settings; see the node's log", e);
+            throw new RegistryUnavailableException(
+                    "has invalid TLS settings; see the node's log", e);
         }
     }
 
@@ -134,25 +136,26 @@ final class RegistryClient {
         return connection;
     }
 
-    private static boolean isFound(int status) throws RegistryException {
+    private static boolean isFound(int status) throws RegistryUnavailableException {
         return switch (status) {
             case 200 -> true;
             case 404 -> false;
             case 401 ->
-                    throw new RegistryException(
+                    throw new RegistryUnavailableException(
                             "rejected the node's credentials (status 401)", null);
             case 403 -> throw new DecodingException("the registry denies access (status 403)");
             case 301, 302, 303, 307, 308 ->
-                    throw new RegistryException(
+                    throw new RegistryUnavailableException(
                             "responded with a redirect, which is not followed: configure its"
                                     + " target as the URL",
                             null);
-            default -> throw new RegistryException("responded with status " + status, null);
+            default ->
+                    throw new RegistryUnavailableException("responded with status " + status, null);
         };
     }
 
     private Map<String, Object> body(HttpURLConnection connection, long deadlineMs)
-            throws IOException, RegistryException {
+            throws IOException, RegistryUnavailableException {
         var body = new ByteArrayOutputStream();
         try (InputStream in = connection.getInputStream()) {
             var chunk = new byte[CHUNK_BYTES];
@@ -171,7 +174,7 @@ final class RegistryClient {
         try {
             return Json.object(body.toString(UTF_8));
         } catch (IllegalArgumentException e) {
-            throw new RegistryException("did not respond with JSON: check its URL", e);
+            throw new RegistryUnavailableException("did not respond with JSON: check its URL", e);
         }
     }
 

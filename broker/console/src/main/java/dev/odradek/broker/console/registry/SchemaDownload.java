@@ -58,7 +58,7 @@ final class SchemaDownload {
     }
 
     static Lookup run(RegistryClient client, SchemaCompilers compilers, SchemaKey key)
-            throws RegistryException {
+            throws RegistryUnavailableException {
         String id = key.tag().name();
         try {
             Map<String, Object> response = find(client, key);
@@ -84,7 +84,7 @@ final class SchemaDownload {
     /// The subject lacks the schema if the producer names subjects differently, or if the record
     /// was copied from another topic. The default context then applies.
     private static @Nullable Map<String, Object> find(RegistryClient client, SchemaKey key)
-            throws RegistryException {
+            throws RegistryUnavailableException {
         if (key.tag().guid() != null) {
             return client.get("/schemas/guids/" + key.tag().name());
         }
@@ -108,7 +108,7 @@ final class SchemaDownload {
     }
 
     private void add(String name, String subject, Map<String, Object> response)
-            throws RegistryException {
+            throws RegistryUnavailableException {
         if (!(response.get("schema") instanceof String text)) {
             throw new DecodingException("the response contains no schema");
         }
@@ -125,7 +125,7 @@ final class SchemaDownload {
 
     /// Only the first reference of each name counts, even if later ones have other versions,
     /// because the serializers write records that way. Source: Confluent AbstractSchemaProvider.
-    private void follow(Reference reference) throws RegistryException {
+    private void follow(Reference reference) throws RegistryUnavailableException {
         if (unfinished.contains(reference)) {
             throw new DecodingException("its references form a cycle through " + reference);
         }

@@ -113,7 +113,7 @@ public final class SchemaRegistry implements SchemaLookups {
                 missing.put(key, new Cached(outcome, nowMs + MISSING_MS), 1);
             }
             return outcome;
-        } catch (RegistryException e) {
+        } catch (RegistryUnavailableException e) {
             return beginOutage(e.reason());
         } catch (RuntimeException e) {
             bugs.report("looking up a schema", e);

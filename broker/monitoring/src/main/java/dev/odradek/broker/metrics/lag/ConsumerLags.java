@@ -141,7 +141,7 @@ public final class ConsumerLags implements AutoCloseable {
             List<PartitionRoute> routes,
             Function<PartitionRoute, @Nullable ReadableRange> ranges) {
         long nowMs = clock.monotonicMs();
-        var unread = new ArrayList<RecordSearch>();
+        var unread = new ArrayList<UnreadRecordSearch>();
         for (PartitionRoute route : routes) {
             ReadableRange range = ranges.apply(route);
             if (range != null) {

@@ -22,15 +22,15 @@ final class LagLookup {
     private final Map<TopicPartition, List<Integer>> indexes = new LinkedHashMap<>();
 
     private final @Nullable ReadableRange[] ranges;
-    private final @Nullable RecordSearch[] searches;
-    private final ArrayDeque<RecordSearch> awaitedSearches = new ArrayDeque<>();
+    private final @Nullable UnreadRecordSearch[] searches;
+    private final ArrayDeque<UnreadRecordSearch> awaitedSearches = new ArrayDeque<>();
     private int awaitedLeaders;
 
     LagLookup(List<Position> positions, CompletableFuture<List<Lag>> result) {
         this.positions = positions;
         this.result = result;
         this.ranges = new ReadableRange[positions.size()];
-        this.searches = new RecordSearch[positions.size()];
+        this.searches = new UnreadRecordSearch[positions.size()];
         for (int i = 0; i < positions.size(); i++) {
             indexes.computeIfAbsent(positions.get(i).partition(), _ -> new ArrayList<>(1)).add(i);
         }
@@ -56,12 +56,12 @@ final class LagLookup {
             ReadableRange range,
             RecordSearches cache,
             long nowMs,
-            List<RecordSearch> unread) {
+            List<UnreadRecordSearch> unread) {
         for (int i : indexes.getOrDefault(route.id(), List.of())) {
             ranges[i] = range;
             long offset = positions.get(i).offset();
             if (offset >= 0 && Math.max(offset, range.start()) < range.end()) {
-                RecordSearch search = cache.get(route, range, offset, nowMs);
+                UnreadRecordSearch search = cache.get(route, range, offset, nowMs);
                 if (search.queue != null) {
                     // The search may have a new source now.
                     search.queue.remove(search);
@@ -100,7 +100,7 @@ final class LagLookup {
     private static Lag lag(
             long offset,
             @Nullable ReadableRange range,
-            @Nullable RecordSearch search,
+            @Nullable UnreadRecordSearch search,
             long wallMs) {
         if (range == null) {
             return Lag.UNKNOWN;

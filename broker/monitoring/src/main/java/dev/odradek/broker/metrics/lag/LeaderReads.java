@@ -97,7 +97,7 @@ final class LeaderReads {
                         source.isStable()
                                 ? LeaderRanges.READ_COMMITTED
                                 : LeaderRanges.READ_UNCOMMITTED)
-                .maxBytes(RecordSearch.READ_BYTES_MAX)
+                .maxBytes(UnreadRecordSearch.READ_BYTES_MAX)
                 .topics(new ArrayList<>(topics.values()));
     }
 

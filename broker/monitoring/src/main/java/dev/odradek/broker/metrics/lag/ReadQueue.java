@@ -21,18 +21,18 @@ final class ReadQueue {
     private static final int CANDIDATES_MAX = 4_096;
 
     private final ReadSource source;
-    private final ReadBudget budget;
-    private final Set<RecordSearch> waiting = new LinkedHashSet<>();
+    private final LagReadBudget budget;
+    private final Set<UnreadRecordSearch> waiting = new LinkedHashSet<>();
     private @Nullable Request inFlight;
     private long throttledUntilMs = Long.MIN_VALUE;
 
     /// A search as it was when its read was sent.
-    private record Member(RecordSearch search, long offset, ReadableRange range) {}
+    private record Member(UnreadRecordSearch search, long offset, ReadableRange range) {}
 
     /// @param members for each read, the searches that its offsets belong to
     private record Request(List<RecordRead> reads, List<List<Member>> members, long sentMs) {}
 
-    ReadQueue(ReadSource source, ReadBudget budget) {
+    ReadQueue(ReadSource source, LagReadBudget budget) {
         this.source = source;
         this.budget = budget;
     }
@@ -46,12 +46,12 @@ final class ReadQueue {
         return inFlight != null && nowMs - inFlight.sentMs() >= ConsumerLags.WAIT_MS;
     }
 
-    void add(RecordSearch search) {
+    void add(UnreadRecordSearch search) {
         waiting.add(search);
         search.queue = this;
     }
 
-    void remove(RecordSearch search) {
+    void remove(UnreadRecordSearch search) {
         waiting.remove(search);
         search.queue = null;
     }
@@ -68,7 +68,7 @@ final class ReadQueue {
         }
         var request = new Request(new ArrayList<>(), new ArrayList<>(), nowMs);
         for (List<Member> members : select()) {
-            RecordSearch first = members.getFirst().search();
+            UnreadRecordSearch first = members.getFirst().search();
             members.sort(Comparator.comparingLong(Member::offset));
             List<Long> offsets = members.stream().map(Member::offset).toList();
             request.reads().add(new RecordRead(first.route(), offsets, first.readBytes()));
@@ -82,9 +82,9 @@ final class ReadQueue {
     /// later offsets join it, because its bytes may reach them.
     private Collection<List<Member>> select() {
         var byPartition = new LinkedHashMap<TopicPartition, List<Member>>();
-        int bytesLeft = RecordSearch.READ_BYTES_MAX;
+        int bytesLeft = UnreadRecordSearch.READ_BYTES_MAX;
         int candidates = 0;
-        for (RecordSearch search : waiting) {
+        for (UnreadRecordSearch search : waiting) {
             var member = new Member(search, search.nextOffset(), search.range());
             List<Member> members = byPartition.get(search.route().id());
             if (members == null) {
@@ -112,18 +112,18 @@ final class ReadQueue {
     /// Applies the response to the request in flight.
     ///
     /// @return the searches that have left this queue but need another read
-    List<RecordSearch> onResponse(LagSources.Response response, Clock clock) {
+    List<UnreadRecordSearch> onResponse(LagSources.Response response, Clock clock) {
         Request request = Objects.requireNonNull(inFlight);
         inFlight = null;
         long nowMs = clock.monotonicMs();
         throttledUntilMs = nowMs + response.throttleMs();
         budget.charge(request.reads().size(), response.sizeBytes(), clock.nanoTime());
-        var unfinished = new ArrayList<RecordSearch>();
+        var unfinished = new ArrayList<UnreadRecordSearch>();
         for (int read = 0; read < request.reads().size(); read++) {
             List<Member> members = request.members().get(read);
             for (int i = 0; i < members.size(); i++) {
                 Member member = members.get(i);
-                RecordSearch search = member.search();
+                UnreadRecordSearch search = member.search();
                 ScanResult result = response.results().get(read).get(i);
                 boolean isReached = !(result instanceof ScanResult.NotReached);
                 if (search.nextOffset() != member.offset() || (i > 0 && !isReached)) {

@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 @OwnedBy("the queue of ConsumerLags")
 final class ReadQueues {
     /// If the budget does not suffice for all, stuck groups and large lags are served first.
-    private static final Comparator<RecordSearch> PRIORITY =
-            Comparator.comparing(RecordSearch::isRepeated)
-                    .thenComparingLong(RecordSearch::remainingOffsets)
+    private static final Comparator<UnreadRecordSearch> PRIORITY =
+            Comparator.comparing(UnreadRecordSearch::isRepeated)
+                    .thenComparingLong(UnreadRecordSearch::remainingOffsets)
                     .reversed();
 
     private final LagSources sources;
@@ -25,7 +25,8 @@ final class ReadQueues {
     private final Clock clock;
     private final Runnable onProgress;
     private final Map<ReadSource, ReadQueue> queues = new HashMap<>();
-    private final Map<ReadSource.Kind, ReadBudget> budgets = new EnumMap<>(ReadSource.Kind.class);
+    private final Map<ReadSource.Kind, LagReadBudget> budgets =
+            new EnumMap<>(ReadSource.Kind.class);
 
     /// @param onProgress called after each response
     ReadQueues(LagSources sources, TaskQueue owner, Clock clock, Runnable onProgress) {
@@ -36,10 +37,10 @@ final class ReadQueues {
     }
 
     /// Queues searches that need a read, except those whose source is overdue.
-    void add(List<RecordSearch> searches) {
+    void add(List<UnreadRecordSearch> searches) {
         long nowMs = clock.monotonicMs();
         var changed = new LinkedHashSet<ReadQueue>();
-        for (RecordSearch search : searches.stream().sorted(PRIORITY).toList()) {
+        for (UnreadRecordSearch search : searches.stream().sorted(PRIORITY).toList()) {
             ReadQueue queue = queues.computeIfAbsent(search.source(), this::newQueue);
             if (!queue.isOverdue(nowMs)) {
                 queue.add(search);
@@ -50,7 +51,7 @@ final class ReadQueues {
     }
 
     private ReadQueue newQueue(ReadSource source) {
-        return new ReadQueue(source, budgets.computeIfAbsent(source.kind(), ReadBudget::of));
+        return new ReadQueue(source, budgets.computeIfAbsent(source.kind(), LagReadBudget::of));
     }
 
     private void send(ReadQueue queue) {

@@ -22,7 +22,7 @@ final class RecordSearches {
 
     private final TaskQueue owner;
     private final Clock clock;
-    private SequencedMap<Key, RecordSearch> byLastUse = newMap();
+    private SequencedMap<Key, UnreadRecordSearch> byLastUse = newMap();
     private int capacity = CAPACITY_MIN;
     private boolean isExpiryScheduled;
 
@@ -31,7 +31,7 @@ final class RecordSearches {
         this.clock = clock;
     }
 
-    private static SequencedMap<Key, RecordSearch> newMap() {
+    private static SequencedMap<Key, UnreadRecordSearch> newMap() {
         return new LinkedHashMap<>(16, 0.75f, true);
     }
 
@@ -41,12 +41,13 @@ final class RecordSearches {
     }
 
     /// Returns the search from `offset`, which is new unless it is cached.
-    RecordSearch get(PartitionRoute route, ReadableRange range, long offset, long nowMs) {
+    UnreadRecordSearch get(PartitionRoute route, ReadableRange range, long offset, long nowMs) {
         var key = new Key(offset, route.topicId(), route.leaderEpoch(), route.id().partition());
-        RecordSearch search =
-                byLastUse.computeIfAbsent(key, _ -> new RecordSearch(route, range, offset, nowMs));
+        UnreadRecordSearch search =
+                byLastUse.computeIfAbsent(
+                        key, _ -> new UnreadRecordSearch(route, range, offset, nowMs));
         if (byLastUse.size() > capacity) {
-            RecordSearch evicted = byLastUse.pollFirstEntry().getValue();
+            UnreadRecordSearch evicted = byLastUse.pollFirstEntry().getValue();
             if (evicted.queue != null) {
                 // Otherwise the queue of a slow source would grow with every lookup.
                 evicted.queue.remove(evicted);

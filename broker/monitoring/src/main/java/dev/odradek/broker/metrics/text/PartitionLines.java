@@ -1,16 +1,16 @@
 package dev.odradek.broker.metrics.text;
 
-import dev.odradek.broker.partition.metrics.PartitionTable;
+import dev.odradek.broker.partition.metrics.PartitionValues;
 import java.util.Arrays;
 import java.util.HashMap;
 
 /// Writes the columns of a partition table as series, which make up most of a large scrape. Each
 /// topic name is encoded once for all columns.
 final class PartitionLines {
-    private final PartitionTable table;
+    private final PartitionValues table;
     private final byte[][] topics;
 
-    PartitionLines(PartitionTable table) {
+    PartitionLines(PartitionValues table) {
         this.table = table;
         topics = new byte[table.rows()][];
         var known = new HashMap<String, byte[]>();

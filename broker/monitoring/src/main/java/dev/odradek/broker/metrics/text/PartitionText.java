@@ -2,7 +2,7 @@ package dev.odradek.broker.metrics.text;
 
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.partition.metrics.PartitionTable;
+import dev.odradek.broker.partition.metrics.PartitionValues;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
@@ -53,7 +53,7 @@ final class PartitionText {
 
     private final int brokerId;
     private final ClusterImage image;
-    private final PartitionTable table;
+    private final PartitionValues table;
     private final TextWriter out;
 
     /// A partition that this broker leads.
@@ -73,7 +73,7 @@ final class PartitionText {
             }
         }
         table =
-                new PartitionTable(
+                new PartitionValues(
                         led,
                         (LedPartition each) -> each.log().topicPartition(),
                         COLUMNS.stream().map(Column::value).toList());

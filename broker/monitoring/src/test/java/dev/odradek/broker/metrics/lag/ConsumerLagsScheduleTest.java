@@ -40,7 +40,7 @@ class ConsumerLagsScheduleTest {
         var cluster = new ModelCluster(new Random(1));
         ModelLog log = cluster.add(0);
         var source = ReadSource.of(log.route(), log.range(), 0);
-        var read = new RecordRead(log.route(), List.of(0L), RecordSearch.READ_BYTES_MAX + 1);
+        var read = new RecordRead(log.route(), List.of(0L), UnreadRecordSearch.READ_BYTES_MAX + 1);
 
         ModelCluster.READS_BOUNDED.assertViolatedBy(
                 () -> cluster.read(source, List.of(read), _ -> {}));
@@ -76,7 +76,7 @@ class ConsumerLagsScheduleTest {
                                         entry.offset >= lastStableMin)
                                 : Exemption.RECENTLY_COMPACTED_RECORD.appliesIf(
                                         nowMs
-                                                        - 2 * RecordSearch.RECHECK_MS_MAX
+                                                        - 2 * UnreadRecordSearch.RECHECK_MS_MAX
                                                         - ConsumerLags.WAIT_MS
                                                 <= entry.removedMs);
                 if (isUnread || mayCount) {

@@ -94,11 +94,11 @@ class ConsumerLagsTest {
         assertThat(timestampAt(0)).isEqualTo(100);
 
         log.compact(0, 0).compact(1, 0);
-        cluster.tasks.runForMs(RecordSearch.RECHECK_MS_MIN);
+        cluster.tasks.runForMs(UnreadRecordSearch.RECHECK_MS_MIN);
         assertThat(timestampAt(0)).isEqualTo(300);
 
         log.compact(2, 0);
-        cluster.tasks.runForMs(RecordSearch.RECHECK_MS_MIN);
+        cluster.tasks.runForMs(UnreadRecordSearch.RECHECK_MS_MIN);
         assertThat(lag(log, 0).ms()).isZero();
     }
 
@@ -189,9 +189,9 @@ class ConsumerLagsTest {
         }
 
         assertThat(results.getLast().ms()).isPositive();
-        long bytesPerSecond = ReadBudget.of(ReadSource.Kind.LEADER).bytesPerSecond();
+        long bytesPerSecond = LagReadBudget.of(ReadSource.Kind.LEADER).bytesPerSecond();
         assertThat(cluster.readBytes)
-                .isBetween(32L * MIB, bytesPerSecond * (ReadBudget.BURST_MS + 4_000) / 1_000);
+                .isBetween(32L * MIB, bytesPerSecond * (LagReadBudget.BURST_MS + 4_000) / 1_000);
     }
 
     @Test

@@ -121,7 +121,8 @@ final class ModelCluster implements LagSources {
         uncompactedReads += reads.stream().filter(read -> !read.route().isCompacted()).count();
         ViolationException.check(reading.add(source), ONE_READ_PER_SOURCE, "%s", source);
         ViolationException.check(
-                reads.stream().mapToLong(RecordRead::bytesMax).sum() <= RecordSearch.READ_BYTES_MAX
+                reads.stream().mapToLong(RecordRead::bytesMax).sum()
+                                <= UnreadRecordSearch.READ_BYTES_MAX
                         && reads.stream().map(read -> read.route().id()).distinct().count()
                                 == reads.size(),
                 READS_BOUNDED,

@@ -38,7 +38,8 @@ class PlantedLagBugsTest extends PlantedBugSuite {
                             .foundBy(LAG_IS_TRUE, 1, BUILD),
                     bug(FAULT, "CACHED_AFTER_ABORT")
                             .describedAs("a record stays cached after its transaction is aborted")
-                            .plantedBy(dropCall(LAG + "RecordSearch", "onWanted", "isOutdated"))
+                            .plantedBy(
+                                    dropCall(LAG + "UnreadRecordSearch", "onWanted", "isOutdated"))
                             .foundBy(LAG_IS_TRUE, 1, BUILD),
                     bug(FAULT, "CACHED_ACROSS_EPOCHS")
                             .describedAs("a record stays cached after an unclean election")
@@ -50,7 +51,7 @@ class PlantedLagBugsTest extends PlantedBugSuite {
                             .foundBy(OTHERS_UNAFFECTED, 1, BUILD),
                     bug(FAULT, "READ_IN_EVERY_LOOKUP")
                             .describedAs("a cached record is read again")
-                            .plantedBy(dropLoad(LAG + "RecordSearch", "needsRead", "found"))
+                            .plantedBy(dropLoad(LAG + "UnreadRecordSearch", "needsRead", "found"))
                             .foundBy(NO_REPEATED_READ, 1, BUILD),
                     bug(FAULT, "CACHE_NEVER_EXPIRES")
                             .describedAs("searches stay cached after the last lookup")

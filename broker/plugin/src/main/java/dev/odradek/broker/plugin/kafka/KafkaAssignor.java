@@ -95,7 +95,7 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
         return partitions.entrySet().stream()
                 .collect(
                         Collectors.toMap(
-                                each -> Uuids.fromKafka(each.getKey()),
+                                each -> KafkaUuids.fromKafka(each.getKey()),
                                 each -> Set.copyOf(each.getValue())));
     }
 
@@ -110,15 +110,16 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
 
         @Override
         public int numPartitions(Uuid topicId) {
-            return ids.contains(Uuids.fromKafka(topicId))
-                    ? group.partitionCount().applyAsInt(Uuids.fromKafka(topicId))
+            return ids.contains(KafkaUuids.fromKafka(topicId))
+                    ? group.partitionCount().applyAsInt(KafkaUuids.fromKafka(topicId))
                     : -1;
         }
 
         @Override
         public Set<String> racksForPartition(Uuid topicId, int partition) {
-            return ids.contains(Uuids.fromKafka(topicId))
-                    ? new HashSet<>(group.racks().ofReplicas(Uuids.fromKafka(topicId), partition))
+            return ids.contains(KafkaUuids.fromKafka(topicId))
+                    ? new HashSet<>(
+                            group.racks().ofReplicas(KafkaUuids.fromKafka(topicId), partition))
                     : Set.of();
         }
     }
@@ -157,14 +158,15 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
 
         @Override
         public boolean isPartitionAssigned(Uuid topicId, int partition) {
-            return assigned.getOrDefault(Uuids.fromKafka(topicId), Set.of()).contains(partition);
+            return assigned.getOrDefault(KafkaUuids.fromKafka(topicId), Set.of())
+                    .contains(partition);
         }
 
         @Override
         public boolean isPartitionAssignable(Uuid topicId, int partition) {
             return assignable == null
                     || assignable
-                            .getOrDefault(Uuids.fromKafka(topicId), Set.of())
+                            .getOrDefault(KafkaUuids.fromKafka(topicId), Set.of())
                             .contains(partition);
         }
 
@@ -183,7 +185,8 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
             Map<Uuid, Set<Integer>> partitions = new HashMap<>();
             if (member != null) {
                 member.assigned()
-                        .forEach((id, assigned) -> partitions.put(Uuids.toKafka(id), assigned));
+                        .forEach(
+                                (id, assigned) -> partitions.put(KafkaUuids.toKafka(id), assigned));
             }
             return () -> partitions;
         }
@@ -198,7 +201,7 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
 
         @Override
         public Set<Uuid> subscribedTopicIds() {
-            return member.topicIds().stream().map(Uuids::toKafka).collect(Collectors.toSet());
+            return member.topicIds().stream().map(KafkaUuids::toKafka).collect(Collectors.toSet());
         }
     }
 }

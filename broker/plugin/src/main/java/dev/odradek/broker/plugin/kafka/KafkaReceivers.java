@@ -83,7 +83,7 @@ final class KafkaReceivers implements ReceiverPlugins {
     private record Payload(Push push) implements ClientTelemetryPayload {
         @Override
         public Uuid clientInstanceId() {
-            return Uuids.toKafka(push.clientInstanceId());
+            return KafkaUuids.toKafka(push.clientInstanceId());
         }
 
         @Override

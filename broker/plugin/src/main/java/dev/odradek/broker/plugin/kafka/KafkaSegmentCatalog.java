@@ -14,7 +14,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import java.util.ArrayList;
@@ -61,19 +61,19 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
     private final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     /// The assigned partitions. Modified only on the queue.
-    private final Map<PartitionId, Cached> partitions = new ConcurrentHashMap<>();
+    private final Map<RemotePartitionId, Cached> partitions = new ConcurrentHashMap<>();
 
     /// The futures that callers wait for.
     private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
 
-    private final Map<PartitionId, Role> unannounced = new HashMap<>();
+    private final Map<RemotePartitionId, Role> unannounced = new HashMap<>();
     private final ExponentialBackoff announceBackoff =
             new ExponentialBackoff(RETRY_MS, RETRY_MAX_MS);
 
     /// Whether an announcement must wait: before the start, and until the previous one succeeds.
     private boolean holdsAnnouncements = true;
 
-    private Consumer<PartitionId> onChange = _ -> {};
+    private Consumer<RemotePartitionId> onChange = _ -> {};
 
     KafkaSegmentCatalog(MetadataManagerCalls manager, Tasks tasks, Supplier<BrokerConfig> config) {
         this.manager = manager;
@@ -90,7 +90,7 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
     }
 
     @Override
-    public void start(Consumer<PartitionId> listener) {
+    public void start(Consumer<RemotePartitionId> listener) {
         onQueue(() -> {
             onChange = listener;
             announce();
@@ -98,8 +98,8 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
     }
 
     @Override
-    public void assign(Set<PartitionId> leaders, Set<PartitionId> followers) {
-        Map<PartitionId, Role> roles = new HashMap<>();
+    public void assign(Set<RemotePartitionId> leaders, Set<RemotePartitionId> followers) {
+        Map<RemotePartitionId, Role> roles = new HashMap<>();
         followers.forEach(partition -> roles.put(partition, Role.FOLLOWER));
         leaders.forEach(partition -> roles.put(partition, Role.LEADER));
         onQueue(() -> {
@@ -110,10 +110,10 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
     }
 
     @Override
-    public void release(Set<PartitionId> released) {
-        List<PartitionId> copy = List.copyOf(released);
+    public void release(Set<RemotePartitionId> released) {
+        List<RemotePartitionId> copy = List.copyOf(released);
         onQueue(() -> {
-            for (PartitionId partition : copy) {
+            for (RemotePartitionId partition : copy) {
                 Cached cached = partitions.remove(partition);
                 if (cached != null) {
                     cached.release();
@@ -132,7 +132,7 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
 
     private void announce() {
         holdsAnnouncements = true;
-        Map<PartitionId, Role> roles = Map.copyOf(unannounced);
+        Map<RemotePartitionId, Role> roles = Map.copyOf(unannounced);
         unannounced.clear();
         var _ =
                 updates.tryExecute(() -> {
@@ -152,14 +152,14 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
                 });
     }
 
-    private static List<PartitionId> withRole(Map<PartitionId, Role> roles, Role role) {
+    private static List<RemotePartitionId> withRole(Map<RemotePartitionId, Role> roles, Role role) {
         return roles.keySet().stream().filter(partition -> roles.get(partition) == role).toList();
     }
 
-    private void onAnnounced(Set<PartitionId> announced) {
+    private void onAnnounced(Set<RemotePartitionId> announced) {
         announceBackoff.onSuccess();
         holdsAnnouncements = false;
-        for (PartitionId partition : announced) {
+        for (RemotePartitionId partition : announced) {
             Cached cached = partitions.get(partition);
             if (cached != null && !unannounced.containsKey(partition)) {
                 cached.isAnnounced = true;
@@ -170,13 +170,13 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
     }
 
     @Override
-    public @Nullable RemoteSegments segments(PartitionId partition) {
+    public @Nullable RemoteSegments segments(RemotePartitionId partition) {
         Cached cached = partitions.get(partition);
         return cached == null ? null : cached.segments;
     }
 
     @Override
-    public CompletableFuture<RemoteSegments> latest(PartitionId partition) {
+    public CompletableFuture<RemoteSegments> latest(RemotePartitionId partition) {
         return submit(result -> {
             Cached cached = partitions.get(partition);
             if (cached == null) {
@@ -233,7 +233,7 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
 
     /// The plug-in's interface cannot enumerate partitions.
     @Override
-    public Set<PartitionId> custody() {
+    public Set<RemotePartitionId> custody() {
         return Set.of();
     }
 
@@ -256,7 +256,7 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
         failures.warn(failure.kind(), () -> failure.getMessage() + ". Retrying");
     }
 
-    private static StoreException notAssigned(PartitionId partition) {
+    private static StoreException notAssigned(RemotePartitionId partition) {
         return new StoreException(Kind.UNAVAILABLE, partition + " has no replica on this broker");
     }
 
@@ -276,7 +276,7 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
 
     /// The segments of one partition. At most one listing is in flight.
     private final class Cached {
-        private final PartitionId partition;
+        private final RemotePartitionId partition;
         private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MAX_MS);
 
         /// The callers of [#latest] that wait for the next listing to start.
@@ -291,7 +291,7 @@ final class KafkaSegmentCatalog implements SegmentCatalog {
         private boolean listsAgain;
         private @Nullable ScheduledTask timer;
 
-        Cached(PartitionId partition) {
+        Cached(RemotePartitionId partition) {
             this.partition = partition;
         }
 

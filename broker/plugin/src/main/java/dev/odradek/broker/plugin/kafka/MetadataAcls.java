@@ -61,7 +61,7 @@ final class MetadataAcls {
         Map<org.apache.kafka.common.Uuid, StandardAcl> all = new HashMap<>();
         image.acls()
                 .byId()
-                .forEach((id, entry) -> all.put(Uuids.toKafka(id), Acls.standard(entry)));
+                .forEach((id, entry) -> all.put(KafkaUuids.toKafka(id), Acls.standard(entry)));
         authorizer.loadSnapshot(all);
         authorizer.completeInitialLoad();
         return true;
@@ -75,14 +75,14 @@ final class MetadataAcls {
             delta.acls()
                     .forEach((id, now) -> {
                         if (now.isPresent() && isDenial(now.get()) == denials) {
-                            authorizer.addAcl(Uuids.toKafka(id), Acls.standard(now.get()));
+                            authorizer.addAcl(KafkaUuids.toKafka(id), Acls.standard(now.get()));
                         }
                     });
             delta.acls()
                     .forEach((id, now) -> {
                         AclEntry removed = before.get(id);
                         if (now.isEmpty() && removed != null && isDenial(removed) != denials) {
-                            authorizer.removeAcl(Uuids.toKafka(id));
+                            authorizer.removeAcl(KafkaUuids.toKafka(id));
                         }
                     });
         }

@@ -2,7 +2,7 @@ package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -32,9 +32,9 @@ final class MetadataManagerCalls implements AutoCloseable {
     /// Reports changes of this broker's replicas, and the first time also that the broker is ready.
     /// Called by one thread at a time.
     void announce(
-            Collection<PartitionId> leaders,
-            Collection<PartitionId> followers,
-            Collection<PartitionId> stopped)
+            Collection<RemotePartitionId> leaders,
+            Collection<RemotePartitionId> followers,
+            Collection<RemotePartitionId> stopped)
             throws StoreException {
         var _ =
                 plugin.call(
@@ -56,7 +56,7 @@ final class MetadataManagerCalls implements AutoCloseable {
                         });
     }
 
-    private static Set<TopicIdPartition> toKafka(Collection<PartitionId> partitions) {
+    private static Set<TopicIdPartition> toKafka(Collection<RemotePartitionId> partitions) {
         return partitions.stream()
                 .map(RemoteSegmentMetadata::toKafka)
                 .collect(Collectors.toCollection(HashSet::new));
@@ -66,7 +66,7 @@ final class MetadataManagerCalls implements AutoCloseable {
     ///
     /// @param known an earlier result, which is returned itself if nothing has changed
     /// @return null if the plug-in is still loading the partition
-    @Nullable RemoteSegments list(PartitionId partition, RemoteSegments known)
+    @Nullable RemoteSegments list(RemotePartitionId partition, RemoteSegments known)
             throws StoreException {
         return plugin.<@Nullable RemoteSegments>call(
                 "list the segments of " + partition,
@@ -82,7 +82,7 @@ final class MetadataManagerCalls implements AutoCloseable {
     }
 
     private static RemoteSegments list(
-            RemoteLogMetadataManager manager, PartitionId partition, RemoteSegments known)
+            RemoteLogMetadataManager manager, RemotePartitionId partition, RemoteSegments known)
             throws RemoteStorageException {
         RemoteSegments result = known;
         var unlisted = known.all().stream().map(RemoteSegment::id).collect(Collectors.toSet());

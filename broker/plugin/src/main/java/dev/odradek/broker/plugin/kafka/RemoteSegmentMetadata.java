@@ -2,7 +2,7 @@ package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.CustomMetadata;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import java.util.Optional;
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class RemoteSegmentMetadata {
     private RemoteSegmentMetadata() {}
 
-    static TopicIdPartition toKafka(PartitionId partition) {
+    static TopicIdPartition toKafka(RemotePartitionId partition) {
         return new TopicIdPartition(
-                Uuids.toKafka(partition.topicId()), partition.partition(), partition.topic());
+                KafkaUuids.toKafka(partition.topicId()), partition.partition(), partition.topic());
     }
 
     static RemoteLogSegmentMetadata toKafka(RemoteSegment segment) {
@@ -49,10 +49,10 @@ final class RemoteSegmentMetadata {
                 segment.brokerId());
     }
 
-    static RemoteSegment fromKafka(PartitionId partition, RemoteLogSegmentMetadata metadata) {
+    static RemoteSegment fromKafka(RemotePartitionId partition, RemoteLogSegmentMetadata metadata) {
         return new RemoteSegment(
                 partition,
-                Uuids.fromKafka(metadata.remoteLogSegmentId().id()),
+                KafkaUuids.fromKafka(metadata.remoteLogSegmentId().id()),
                 metadata.startOffset(),
                 metadata.endOffset(),
                 metadata.maxTimestampMs(),
@@ -73,7 +73,8 @@ final class RemoteSegmentMetadata {
     }
 
     private static RemoteLogSegmentId id(RemoteSegment segment) {
-        return new RemoteLogSegmentId(toKafka(segment.partition()), Uuids.toKafka(segment.id()));
+        return new RemoteLogSegmentId(
+                toKafka(segment.partition()), KafkaUuids.toKafka(segment.id()));
     }
 
     private static Optional<RemoteLogSegmentMetadata.CustomMetadata> customMetadata(

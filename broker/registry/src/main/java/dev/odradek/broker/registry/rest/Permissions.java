@@ -1,8 +1,8 @@
 package dev.odradek.broker.registry.rest;
 
 import dev.odradek.broker.format.LocalRegistry;
-import dev.odradek.broker.registry.rules.Admission;
 import dev.odradek.broker.registry.rules.Lookups;
+import dev.odradek.broker.registry.rules.RegistrationPermissions;
 import dev.odradek.broker.registry.state.RegistryException.Code;
 import dev.odradek.broker.registry.state.Subject;
 import dev.odradek.broker.registry.state.Version;
@@ -87,7 +87,7 @@ public interface Permissions extends LocalRegistry.Client {
         require(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME, "");
     }
 
-    default void require(Admission.Approval approval) {
+    default void require(RegistrationPermissions.Approval approval) {
         require(
                 AclOperation.ALTER_CONFIGS,
                 approval.resource(),

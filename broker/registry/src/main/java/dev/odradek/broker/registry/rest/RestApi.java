@@ -6,8 +6,8 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.format.DecodingException;
-import dev.odradek.broker.registry.rules.Admission;
 import dev.odradek.broker.registry.rules.Registrar;
+import dev.odradek.broker.registry.rules.RegistrationPermissions;
 import dev.odradek.broker.registry.state.RegistryException;
 import dev.odradek.broker.registry.state.RegistryException.Code;
 import dev.odradek.broker.registry.state.Subject;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class RestApi {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(RestApi.class));
 
-    private final List<Route> routes;
+    private final List<RestRoute> routes;
 
     /// @param workers continue the requests that have waited for the store
     /// @param validated the parts of a topic's records that brokers validate
@@ -33,9 +33,10 @@ public final class RestApi {
             Registrar registrar,
             ServerRoutes server,
             WorkerPool workers,
-            Admission.ValidatedParts validated) {
+            RegistrationPermissions.ValidatedParts validated) {
         var responses = new Responses(store, registrar.parser(), registrar.capacity(), workers);
-        var admission = new Admission(registrar.scopes(), registrar.parser(), validated);
+        var admission =
+                new RegistrationPermissions(registrar.scopes(), registrar.parser(), validated);
         this.routes =
                 Stream.of(
                                 new SchemaRoutes(responses).routes(),
@@ -46,7 +47,7 @@ public final class RestApi {
                         .toList();
     }
 
-    List<Route> routes() {
+    List<RestRoute> routes() {
         return routes;
     }
 
@@ -58,7 +59,7 @@ public final class RestApi {
     /// May parse schemas and query the authorizer, so it must not run on an event loop. The future
     /// never completes exceptionally.
     public CompletableFuture<RestResponse> handle(
-            RestRequest request, Permissions permissions, @Nullable AuditLog audit) {
+            RestRequest request, Permissions permissions, @Nullable RegistryAuditLog audit) {
         try {
             return route(request, permissions, audit).exceptionally(RestApi::error);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
@@ -67,7 +68,7 @@ public final class RestApi {
     }
 
     private CompletableFuture<RestResponse> route(
-            RestRequest request, Permissions permissions, @Nullable AuditLog audit) {
+            RestRequest request, Permissions permissions, @Nullable RegistryAuditLog audit) {
         List<String> path = segments(request.path());
         String context = Subject.DEFAULT_CONTEXT;
         if (path.size() > 2 && path.getFirst().equals("contexts")) {
@@ -76,7 +77,7 @@ public final class RestApi {
             path = path.subList(2, path.size());
         }
         boolean isKnownPath = false;
-        for (Route route : routes) {
+        for (RestRoute route : routes) {
             List<String> variables = route.match(path);
             if (variables != null && route.method().equals(request.method())) {
                 return run(route, new Call(request, permissions, context, variables), audit);
@@ -89,7 +90,7 @@ public final class RestApi {
     }
 
     private static CompletableFuture<RestResponse> run(
-            Route route, Call call, @Nullable AuditLog audit) {
+            RestRoute route, Call call, @Nullable RegistryAuditLog audit) {
         String action = route.action();
         if (audit == null || action == null) {
             return route.handler().apply(call);

@@ -23,28 +23,28 @@ import java.util.stream.Stream;
 record SchemaRoutes(Responses responses) {
     private static final String ALL_CONTEXTS = ":*:";
 
-    List<Route> routes() {
+    List<RestRoute> routes() {
         return List.of(
-                new Route("GET", "", _ -> Responses.constant(Map.of())),
-                new Route("POST", "", _ -> Responses.constant(Map.of())),
-                new Route(
+                new RestRoute("GET", "", _ -> Responses.constant(Map.of())),
+                new RestRoute("POST", "", _ -> Responses.constant(Map.of())),
+                new RestRoute(
                         "GET",
                         "contexts",
                         call -> responses.complete(state -> contexts(call, state))),
-                new Route(
+                new RestRoute(
                         "GET",
                         "subjects",
                         call -> responses.complete(state -> subjects(call, state))),
-                new Route(
+                new RestRoute(
                         "GET",
                         "schemas",
                         call -> responses.complete(state -> schemas(call, state))),
-                new Route(
+                new RestRoute(
                         "GET",
                         "schemas/types",
                         _ -> Responses.constant(List.of("JSON", "PROTOBUF", "AVRO"))),
-                new Route("GET", "schemas/ids/*", this::schemaById),
-                new Route(
+                new RestRoute("GET", "schemas/ids/*", this::schemaById),
+                new RestRoute(
                         "GET",
                         "schemas/ids/*/schema",
                         call ->
@@ -54,7 +54,7 @@ record SchemaRoutes(Responses responses) {
                                                 new Responses.Raw(
                                                         shown(call, state, byId(call, state))
                                                                 .text()))),
-                new Route(
+                new RestRoute(
                         "GET",
                         "schemas/ids/*/subjects",
                         call ->
@@ -63,7 +63,7 @@ record SchemaRoutes(Responses responses) {
                                                 holders(call, state)
                                                         .map(VersionKey::subject)
                                                         .distinct()))),
-                new Route(
+                new RestRoute(
                         "GET",
                         "schemas/ids/*/versions",
                         call ->
@@ -77,13 +77,13 @@ record SchemaRoutes(Responses responses) {
                                                                                 each.subject(),
                                                                                 "version",
                                                                                 each.number())))))),
-                new Route(
+                new RestRoute(
                         "GET",
                         "schemas/guids/*",
                         call ->
                                 responses.immutable(state ->
                                         fields(call, state, nearest(call, byGuid(call, state))))),
-                new Route(
+                new RestRoute(
                         "GET",
                         "schemas/guids/*/ids",
                         call ->

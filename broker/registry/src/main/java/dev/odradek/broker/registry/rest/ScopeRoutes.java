@@ -26,24 +26,24 @@ record ScopeRoutes(Responses responses, Scopes scopes) {
 
     private static final int CONFIG_CHARS_MAX = 16_000;
 
-    List<Route> routes() {
+    List<RestRoute> routes() {
         return Stream.of("", "/*")
                 .flatMap(scope ->
                         Stream.of(
-                                new Route("GET", "config" + scope, this::config),
-                                new Route(
+                                new RestRoute("GET", "config" + scope, this::config),
+                                new RestRoute(
                                         "PUT",
                                         "config" + scope,
                                         "config/update",
                                         this::updateConfig),
-                                new Route(
+                                new RestRoute(
                                         "DELETE",
                                         "config" + scope,
                                         "config/delete",
                                         this::deleteConfig),
-                                new Route("GET", "mode" + scope, this::mode),
-                                new Route("PUT", "mode" + scope, "mode/update", this::setMode),
-                                new Route(
+                                new RestRoute("GET", "mode" + scope, this::mode),
+                                new RestRoute("PUT", "mode" + scope, "mode/update", this::setMode),
+                                new RestRoute(
                                         "DELETE", "mode" + scope, "mode/delete", this::deleteMode)))
                 .toList();
     }

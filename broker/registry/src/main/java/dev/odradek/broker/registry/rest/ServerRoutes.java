@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /// The routes that identify the server, which health checks use.
 public record ServerRoutes(String clusterId, String commit) {
-    List<Route> routes() {
+    List<RestRoute> routes() {
         var clusters =
                 new TreeMap<>(
                         Map.of(
@@ -18,8 +18,9 @@ public record ServerRoutes(String clusterId, String commit) {
         var scope = new TreeMap<String, Object>(Map.of("path", List.of(), "clusters", clusters));
         var version = new TreeMap<>(Map.of("version", BuildVersions.ODRADEK, "commitId", commit));
         return List.of(
-                new Route("GET", "v1/metadata/id", _ -> Responses.constant(Map.of("scope", scope))),
-                new Route("GET", "v1/metadata/version", _ -> Responses.constant(version)),
-                new Route("GET", "version", _ -> Responses.constant(version)));
+                new RestRoute(
+                        "GET", "v1/metadata/id", _ -> Responses.constant(Map.of("scope", scope))),
+                new RestRoute("GET", "v1/metadata/version", _ -> Responses.constant(version)),
+                new RestRoute("GET", "version", _ -> Responses.constant(version)));
     }
 }

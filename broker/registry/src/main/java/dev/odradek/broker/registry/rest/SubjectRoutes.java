@@ -2,16 +2,16 @@ package dev.odradek.broker.registry.rest;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.odradek.broker.registry.rules.Admission;
-import dev.odradek.broker.registry.rules.Admission.Approval;
 import dev.odradek.broker.registry.rules.Candidate;
 import dev.odradek.broker.registry.rules.Change;
 import dev.odradek.broker.registry.rules.Change.Decision;
-import dev.odradek.broker.registry.rules.Deletions;
 import dev.odradek.broker.registry.rules.Lookups;
 import dev.odradek.broker.registry.rules.Registrar;
 import dev.odradek.broker.registry.rules.Registrar.Registration;
+import dev.odradek.broker.registry.rules.RegistrationPermissions;
+import dev.odradek.broker.registry.rules.RegistrationPermissions.Approval;
 import dev.odradek.broker.registry.rules.Submission;
+import dev.odradek.broker.registry.rules.VersionDeletions;
 import dev.odradek.broker.registry.state.Fields;
 import dev.odradek.broker.registry.state.Reference;
 import dev.odradek.broker.registry.state.RegistryException;
@@ -34,11 +34,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The routes that read, register, check and delete the versions of one subject.
-record SubjectRoutes(Responses responses, Registrar registrar, Admission admission) {
-    List<Route> routes() {
+record SubjectRoutes(Responses responses, Registrar registrar, RegistrationPermissions admission) {
+    List<RestRoute> routes() {
         return routesOfTargets().stream()
                 .map(route ->
-                        new Route(
+                        new RestRoute(
                                 route.method(),
                                 route.pattern(),
                                 route.action(),
@@ -48,7 +48,7 @@ record SubjectRoutes(Responses responses, Registrar registrar, Admission admissi
 
     /// Permissions are checked before the state is synced, so the alias is taken from the current
     /// state. The request is repeated if that was outdated; see also [#unlessAliasChanges].
-    private CompletableFuture<RestResponse> throughAlias(Call call, Route route) {
+    private CompletableFuture<RestResponse> throughAlias(Call call, RestRoute route) {
         Call resolved = call.resolveAlias(responses.store().current());
         CompletableFuture<RestResponse> response = route.handler().apply(resolved);
         return response.handle((_, failure) ->
@@ -67,14 +67,14 @@ record SubjectRoutes(Responses responses, Registrar registrar, Admission admissi
         };
     }
 
-    private List<Route> routesOfTargets() {
+    private List<RestRoute> routesOfTargets() {
         return List.of(
-                new Route("POST", "subjects/*", this::lookUp),
-                new Route("DELETE", "subjects/*", "subjects/delete", this::deleteSubject),
-                new Route("GET", "subjects/*/metadata", this::latestWithMetadata),
-                new Route("GET", "subjects/*/versions", this::numbers),
-                new Route("POST", "subjects/*/versions", "subjects/register", this::register),
-                new Route(
+                new RestRoute("POST", "subjects/*", this::lookUp),
+                new RestRoute("DELETE", "subjects/*", "subjects/delete", this::deleteSubject),
+                new RestRoute("GET", "subjects/*/metadata", this::latestWithMetadata),
+                new RestRoute("GET", "subjects/*/versions", this::numbers),
+                new RestRoute("POST", "subjects/*/versions", "subjects/register", this::register),
+                new RestRoute(
                         "GET",
                         "subjects/*/versions/*",
                         call ->
@@ -83,9 +83,9 @@ record SubjectRoutes(Responses responses, Registrar registrar, Admission admissi
                                                 call,
                                                 (state, version) ->
                                                         responses.entity(call, state, version)))),
-                new Route(
+                new RestRoute(
                         "DELETE", "subjects/*/versions/*", "subjects/delete", this::deleteVersion),
-                new Route(
+                new RestRoute(
                         "GET",
                         "subjects/*/versions/*/schema",
                         call ->
@@ -102,7 +102,7 @@ record SubjectRoutes(Responses responses, Registrar registrar, Admission admissi
                                                                                         .context(),
                                                                                 version.schema())
                                                                         .text())))),
-                new Route(
+                new RestRoute(
                         "GET",
                         "subjects/*/versions/*/referencedby",
                         call ->
@@ -111,8 +111,10 @@ record SubjectRoutes(Responses responses, Registrar registrar, Admission admissi
                                                 call,
                                                 (state, version) ->
                                                         referrers(call, state, version)))),
-                new Route("POST", "compatibility/subjects/*/versions", this::checkCompatibility),
-                new Route("POST", "compatibility/subjects/*/versions/*", this::checkCompatibility));
+                new RestRoute(
+                        "POST", "compatibility/subjects/*/versions", this::checkCompatibility),
+                new RestRoute(
+                        "POST", "compatibility/subjects/*/versions/*", this::checkCompatibility));
     }
 
     /// Delete alone does not remove the settings, so that they apply if the subject is used again.
@@ -120,22 +122,22 @@ record SubjectRoutes(Responses responses, Registrar registrar, Admission admissi
         Subject subject = call.subject(AclOperation.DELETE);
         boolean deletesSettings = call.permissions().allows(AclOperation.ALTER_CONFIGS, subject);
         Change<List<Integer>> change =
-                Deletions.ofSubject(subject, deletion(call), deletesSettings);
+                VersionDeletions.ofSubject(subject, deletion(call), deletesSettings);
         return responses.write(call, unlessAliasChanges(call, change), numbers -> numbers);
     }
 
     private CompletableFuture<RestResponse> deleteVersion(Call call) {
         Change<Integer> change =
-                Deletions.ofVersion(
+                VersionDeletions.ofVersion(
                         call.subject(AclOperation.DELETE), call.version(), deletion(call));
         return responses.write(call, unlessAliasChanges(call, change), number -> number);
     }
 
-    private static Deletions.Kind deletion(Call call) {
+    private static VersionDeletions.Kind deletion(Call call) {
         if (call.flag("permanent")) {
-            return Deletions.Kind.PERMANENT;
+            return VersionDeletions.Kind.PERMANENT;
         }
-        return call.flag("force") ? Deletions.Kind.FORCED : Deletions.Kind.SOFT;
+        return call.flag("force") ? VersionDeletions.Kind.FORCED : VersionDeletions.Kind.SOFT;
     }
 
     private static Responses.Query ofVersion(

@@ -28,7 +28,7 @@ public final class RegistryState {
                     TreePMap.empty(),
                     new Index<>(),
                     TreePSet.empty(),
-                    Usage.NONE,
+                    HeapUsage.NONE,
                     0);
 
     /// The subject of the record that ends each of this registry's batches. It has no settings.
@@ -51,7 +51,7 @@ public final class RegistryState {
     private final TreePSet<String> unreadable;
 
     /// The heap of all but the versions.
-    private final Usage usage;
+    private final HeapUsage usage;
 
     private final int highestId;
 
@@ -60,7 +60,7 @@ public final class RegistryState {
             TreePMap<RecordKey, Map<String, Object>> values,
             Index<RecordKey, String> leftovers,
             TreePSet<String> unreadable,
-            Usage usage,
+            HeapUsage usage,
             int highestId) {
         this.versions = versions;
         this.values = values;
@@ -282,14 +282,14 @@ public final class RegistryState {
     }
 
     /// Returns the usage for unreadable keys that differ from the present ones at most in `key`.
-    private Usage usageWith(Set<String> unreadableKeys, String key) {
+    private HeapUsage usageWith(Set<String> unreadableKeys, String key) {
         int added = unreadableKeys.size() - unreadable.size();
         return added == 0 ? usage : usage.plus("", added * (KEY_BYTES + JsonWeight.of(key)));
     }
 
     /// Returns this state with the usage of the keys whose values or leftovers have changed.
     private RegistryState reweighed(RegistryState before, List<RecordKey> keys) {
-        Usage changed = usage;
+        HeapUsage changed = usage;
         for (RecordKey key : keys) {
             long addedBytes = sizeBytes(key) - before.sizeBytes(key);
             changed = addedBytes == 0 ? changed : changed.plus(key.topic(), addedBytes);

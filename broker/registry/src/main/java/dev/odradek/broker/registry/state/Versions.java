@@ -20,14 +20,14 @@ public final class Versions {
                     new Index<>(),
                     new Index<>(),
                     TreePSet.empty(),
-                    Usage.NONE);
+                    HeapUsage.NONE);
 
     private final TreePMap<String, TreePMap<Integer, Version>> subjects;
     private final TreePMap<SchemaId, IdentifiedSchema> ids;
     private final Index<UUID, SchemaId> guids;
     private final Index<VersionKey, VersionKey> referrers;
     private final TreePSet<VersionKey> conflicts;
-    private final Usage usage;
+    private final HeapUsage usage;
 
     private Versions(
             TreePMap<String, TreePMap<Integer, Version>> subjects,
@@ -35,7 +35,7 @@ public final class Versions {
             Index<UUID, SchemaId> guids,
             Index<VersionKey, VersionKey> referrers,
             TreePSet<VersionKey> conflicts,
-            Usage usage) {
+            HeapUsage usage) {
         this.subjects = subjects;
         this.ids = ids;
         this.guids = guids;
@@ -110,7 +110,7 @@ public final class Versions {
         return usage.sizeBytes();
     }
 
-    Usage usage() {
+    HeapUsage usage() {
         return usage;
     }
 

@@ -1,9 +1,9 @@
 package dev.odradek.broker.registry.rest;
 
 import dev.odradek.base.json.Json;
-import dev.odradek.broker.registry.rules.Admission.ValidatedParts;
 import dev.odradek.broker.registry.rules.Level;
 import dev.odradek.broker.registry.rules.Registrar;
+import dev.odradek.broker.registry.rules.RegistrationPermissions.ValidatedParts;
 import dev.odradek.broker.registry.rules.SchemaParser;
 import dev.odradek.broker.registry.rules.Scopes;
 import dev.odradek.broker.schema.AvroFormat;
@@ -22,7 +22,7 @@ final class TestRegistry {
     final MemoryStore store = new MemoryStore();
     Permissions permissions = Permissions.ALL;
     ValidatedParts validated = ValidatedParts.NONE;
-    @Nullable AuditLog audit;
+    @Nullable RegistryAuditLog audit;
     boolean acceptsUnknownProperties;
     int parseCount;
     private final RestApi api;
@@ -71,7 +71,7 @@ final class TestRegistry {
                 .formatted(name, subject, version);
     }
 
-    List<Route> routes() {
+    List<RestRoute> routes() {
         return api.routes();
     }
 

@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Per-partition gauges over a collection of objects, such as logs. JMX reads the gauges one at a
-/// time; a scrape reads them all at once as a [PartitionTable].
+/// time; a scrape reads them all at once as a [PartitionValues].
 ///
 /// Only one thread may add sources, but any thread may read them.
 public final class PartitionSources<T> {
@@ -42,8 +42,8 @@ public final class PartitionSources<T> {
     }
 
     /// Returns the current values of all sources.
-    public PartitionTable table() {
-        return new PartitionTable(all.get(), id, List.copyOf(columns));
+    public PartitionValues table() {
+        return new PartitionValues(all.get(), id, List.copyOf(columns));
     }
 
     /// @return null if the arguments are not a valid topic and partition; JMX clients may pass

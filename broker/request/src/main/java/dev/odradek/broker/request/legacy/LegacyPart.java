@@ -26,7 +26,7 @@ public final class LegacyPart implements NodePart, LegacyAdapters {
     private final @Nullable BrokerMeters meters;
 
     @GuardedBy("this")
-    private @Nullable Adapters adapters;
+    private @Nullable LegacyApiAdapters adapters;
 
     private volatile @Nullable OldClients clients;
 
@@ -52,7 +52,7 @@ public final class LegacyPart implements NodePart, LegacyAdapters {
     public synchronized <Q extends Message, R extends Message> RequestHandler<Q, R> adapt(
             RequestHandler<Q, R> current) {
         if (adapters == null) {
-            adapters = new Adapters(node, lookup);
+            adapters = new LegacyApiAdapters(node, lookup);
         }
         return adapters.of(current);
     }

@@ -51,10 +51,10 @@ public final class ShareFetchHandler
     }
 
     @Override
-    void addLeaders(ShareFetchResponse response, LeaderHints found) {
+    void addLeaders(ShareFetchResponse response, ShareLeaderHints found) {
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {
-                if (LeaderHints.includesLeader(partition.errorCode())) {
+                if (ShareLeaderHints.includesLeader(partition.errorCode())) {
                     var leader = found.of(topic.topicId(), partition.partitionIndex());
                     partition.currentLeader().leaderId(leader.id()).leaderEpoch(leader.epoch());
                 }

@@ -48,7 +48,7 @@ abstract class ShareMemberHandler<Q extends Message, R extends Message>
             Consumer<R> onResponse);
 
     /// Adds the current leaders of the partitions that this broker does not lead (KIP-951).
-    abstract void addLeaders(R response, LeaderHints found);
+    abstract void addLeaders(R response, ShareLeaderHints found);
 
     @Override
     public final void handle(RequestContext context, Q request, Responder<R> reply) {
@@ -70,7 +70,7 @@ abstract class ShareMemberHandler<Q extends Message, R extends Message>
                     memberId,
                     permissions.apply(context, request),
                     response -> {
-                        addLeaders(response, new LeaderHints(leaders, context.listener()));
+                        addLeaders(response, new ShareLeaderHints(leaders, context.listener()));
                         reply.send(response);
                     });
         }

@@ -64,7 +64,7 @@ final class Documents {
             URI base,
             String privateUri,
             JsonNode root,
-            Draft draft,
+            JsonSchemaDraft draft,
             Map<String, Subschema> anchors) {}
 
     private record Unlinked(Subschema schema, Resource resource) {}
@@ -108,8 +108,10 @@ final class Documents {
         return document == null ? null : document.toString();
     }
 
-    static Draft draftOf(JsonNode document) {
-        return requireNonNullElse(Draft.ofMetaSchema(document.path("$schema").asText()), Draft.V7);
+    static JsonSchemaDraft draftOf(JsonNode document) {
+        return requireNonNullElse(
+                JsonSchemaDraft.ofMetaSchema(document.path("$schema").asText()),
+                JsonSchemaDraft.V7);
     }
 
     private Resource add(URI location, String text) {
@@ -117,7 +119,7 @@ final class Documents {
         if (!root.isObject() && !root.isBoolean()) {
             throw new DecodingException("a JSON Schema must be an object or a boolean");
         }
-        Draft draft = draftOf(root);
+        JsonSchemaDraft draft = draftOf(root);
         Resource resource = resource(root, location, draft);
         resources.putIfAbsent(location.toString(), resource);
         var _ = subschema(root, resource, 0);
@@ -128,7 +130,7 @@ final class Documents {
         return resource;
     }
 
-    private Resource resource(JsonNode root, URI outer, Draft draft) {
+    private Resource resource(JsonNode root, URI outer, JsonSchemaDraft draft) {
         String id = root.path(draft.idKeyword()).asText("");
         var resource =
                 new Resource(
@@ -223,7 +225,7 @@ final class Documents {
                 parts[0].isEmpty()
                         ? reference.resource()
                         : find(reference.resource().base(), parts[0]);
-        if (resource == null && Draft.ofMetaSchema(parts[0]) != null) {
+        if (resource == null && JsonSchemaDraft.ofMetaSchema(parts[0]) != null) {
             return;
         }
         Subschema target = resource == null ? null : within(resource, fragment);

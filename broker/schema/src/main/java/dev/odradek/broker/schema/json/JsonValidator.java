@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// The library is json-schema-validator, because it supports all drafts and lets the caller choose
 /// what it loads.
 final class JsonValidator {
-    private static final Map<Draft, JsonValidator> META_SCHEMAS = new ConcurrentHashMap<>();
+    private static final Map<JsonSchemaDraft, JsonValidator> META_SCHEMAS =
+            new ConcurrentHashMap<>();
 
     /// Alternatives can multiply the work for each level of a value.
     private static final int STEPS_PER_CHAR = 100;
@@ -39,14 +40,14 @@ final class JsonValidator {
     private volatile boolean hasAssumed;
 
     /// @param documents returns the text of a private URI
-    JsonValidator(String uri, Draft draft, Function<String, @Nullable String> documents) {
+    JsonValidator(String uri, JsonSchemaDraft draft, Function<String, @Nullable String> documents) {
         this.assumingMatches = load(uri, draft, documents, true);
         this.assumingMismatches = load(uri, draft, documents, false);
     }
 
     private Schema load(
             String uri,
-            Draft draft,
+            JsonSchemaDraft draft,
             Function<String, @Nullable String> documents,
             boolean assumption) {
         SchemaRegistryConfig config =
@@ -76,10 +77,10 @@ final class JsonValidator {
     }
 
     private static boolean isLocal(String uri) {
-        return uri.startsWith(Documents.PRIVATE) || Draft.ofMetaSchema(uri) != null;
+        return uri.startsWith(Documents.PRIVATE) || JsonSchemaDraft.ofMetaSchema(uri) != null;
     }
 
-    static JsonValidator ofMetaSchema(Draft draft) {
+    static JsonValidator ofMetaSchema(JsonSchemaDraft draft) {
         return META_SCHEMAS.computeIfAbsent(
                 draft, _ -> new JsonValidator(draft.version.getDialectId(), draft, _ -> null));
     }

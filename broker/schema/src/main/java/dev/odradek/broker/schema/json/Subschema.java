@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// A schema within a document, compared by identity. It does not change once [Documents] has linked
 /// it.
 final class Subschema {
-    static final Subschema ANYTHING = new Subschema(BooleanNode.TRUE, Draft.V7);
-    static final Subschema NOTHING = new Subschema(BooleanNode.FALSE, Draft.V7);
+    static final Subschema ANYTHING = new Subschema(BooleanNode.TRUE, JsonSchemaDraft.V7);
+    static final Subschema NOTHING = new Subschema(BooleanNode.FALSE, JsonSchemaDraft.V7);
 
     private static final List<String> IN_PLACE =
             List.of(
@@ -33,7 +33,7 @@ final class Subschema {
                     "dependentSchemas");
 
     final JsonNode json;
-    final Draft draft;
+    final JsonSchemaDraft draft;
     private final List<String> keywords;
 
     /// The `$ref` as it was written, or else the title, or "".
@@ -48,7 +48,7 @@ final class Subschema {
     /// The schema that `$ref` names, unless that is a meta-schema.
     @Nullable Subschema target;
 
-    Subschema(JsonNode json, Draft draft) {
+    Subschema(JsonNode json, JsonSchemaDraft draft) {
         this.json = json;
         this.draft = draft;
         this.keywords = json.propertyStream().map(Map.Entry::getKey).filter(this::has).toList();
@@ -113,7 +113,7 @@ final class Subschema {
     }
 
     private String leadingItems() {
-        return draft == Draft.V2020 ? "prefixItems" : "items";
+        return draft == JsonSchemaDraft.V2020 ? "prefixItems" : "items";
     }
 
     Subschema item(int index) {
@@ -121,7 +121,9 @@ final class Subschema {
             return requireNonNull(named(leadingItems()).get(Integer.toString(index)));
         }
         String keyword =
-                draft != Draft.V2020 && get("items").isArray() ? "additionalItems" : "items";
+                draft != JsonSchemaDraft.V2020 && get("items").isArray()
+                        ? "additionalItems"
+                        : "items";
         return orAnything(
                 has(keyword) || !evaluatesAlone() || has("contains")
                         ? keyword

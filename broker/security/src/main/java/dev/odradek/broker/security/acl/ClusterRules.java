@@ -19,11 +19,11 @@ final class ClusterRules {
         // Brokers and replicas.
         table.broker(
                 Apis.DESCRIBE_CLUSTER,
-                authorizedOperations(CLUSTER, AuthorizedOperations::filterCluster));
+                authorizedOperations(CLUSTER, AuthorizedOperationsFilter::filterCluster));
         table.controller(
                 Apis.DESCRIBE_CLUSTER,
                 cluster(ALTER),
-                authorizedOperations(CLUSTER, AuthorizedOperations::filterCluster));
+                authorizedOperations(CLUSTER, AuthorizedOperationsFilter::filterCluster));
         table.broker(Apis.DESCRIBE_LOG_DIRS, cluster(DESCRIBE));
         table.broker(Apis.ALTER_REPLICA_LOG_DIRS, cluster(ALTER));
         table.controller(Apis.ELECT_LEADERS, cluster(ALTER));

@@ -45,7 +45,7 @@ final class ConsumerGroupRules {
                         ConsumerGroupDescribeRequest::groupIds,
                         id -> id,
                         ConsumerGroupDescribeResponse::groups),
-                authorizedOperations(GROUP, AuthorizedOperations::filterConsumerGroups),
+                authorizedOperations(GROUP, AuthorizedOperationsFilter::filterConsumerGroups),
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, ConsumerGroupRules::checkAssignedTopics));
     }
 

@@ -58,7 +58,7 @@ final class GroupRules {
                         DescribeGroupsRequest::groups,
                         id -> id,
                         DescribeGroupsResponse::groups),
-                authorizedOperations(GROUP, AuthorizedOperations::filterGroups));
+                authorizedOperations(GROUP, AuthorizedOperationsFilter::filterGroups));
         table.broker(
                 Apis.LIST_GROUPS,
                 orOnCluster(

@@ -58,7 +58,7 @@ final class ShareGroupRules {
                         ShareGroupDescribeRequest::groupIds,
                         id -> id,
                         ShareGroupDescribeResponse::groups),
-                authorizedOperations(GROUP, AuthorizedOperations::filterShareGroups),
+                authorizedOperations(GROUP, AuthorizedOperationsFilter::filterShareGroups),
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::checkAssignedTopics));
         table.broker(
                 Apis.DESCRIBE_SHARE_GROUP_OFFSETS,

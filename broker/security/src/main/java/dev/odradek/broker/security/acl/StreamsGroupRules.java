@@ -51,7 +51,7 @@ final class StreamsGroupRules {
                         StreamsGroupDescribeRequest::groupIds,
                         id -> id,
                         StreamsGroupDescribeResponse::groups),
-                authorizedOperations(GROUP, AuthorizedOperations::filterStreamsGroups),
+                authorizedOperations(GROUP, AuthorizedOperationsFilter::filterStreamsGroups),
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, StreamsGroupRules::checkDescribedTopics));
     }
 

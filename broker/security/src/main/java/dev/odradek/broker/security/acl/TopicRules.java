@@ -57,7 +57,7 @@ final class TopicRules {
                         orOnCluster(
                                 CREATE,
                                 Rule.of(CREATE, TOPIC, Effect.EACH, TopicRules::createOnFirstUse))),
-                authorizedOperations(CLUSTER, AuthorizedOperations::filterMetadata));
+                authorizedOperations(CLUSTER, AuthorizedOperationsFilter::filterMetadata));
         table.broker(
                 Apis.DESCRIBE_TOPIC_PARTITIONS,
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, TopicRules::describePartitions));
@@ -220,7 +220,7 @@ final class TopicRules {
             cursor.topicName(next).partitionIndex(0);
         }
         request.onResponse(response -> {
-            AuthorizedOperations.filterTopics(request, response);
+            AuthorizedOperationsFilter.filterTopics(request, response);
             response.topics().addAll(denied);
         });
     }

@@ -7,7 +7,7 @@ import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentSource;
 import dev.odradek.wire.codec.Uuid;
@@ -159,7 +159,7 @@ public final class BucketStore implements SegmentStore {
     }
 
     @Override
-    public Set<Uuid> copiesBefore(PartitionId partition, long offset) throws StoreException {
+    public Set<Uuid> copiesBefore(RemotePartitionId partition, long offset) throws StoreException {
         var found = new TreeSet<Uuid>();
         try {
             objects.forEachKey(

@@ -1,6 +1,6 @@
 package dev.odradek.broker.tier.bucket;
 
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// A segment of which a bucket has at least one object. Without a manifest, its copy or its
 /// deletion has not finished.
 public record ListedSegment(
-        PartitionId partition,
+        RemotePartitionId partition,
         long startOffset,
         Uuid id,
         boolean hasLog,
@@ -35,7 +35,7 @@ public record ListedSegment(
         }
         try {
             return new ListedSegment(
-                    new PartitionId(
+                    new RemotePartitionId(
                             Uuid.parse(parts.group(2)),
                             new TopicPartition(parts.group(1), Integer.parseInt(parts.group(3)))),
                     Long.parseLong(parts.group(4)),
@@ -48,7 +48,7 @@ public record ListedSegment(
         }
     }
 
-    boolean is(PartitionId otherPartition, long otherStartOffset, Uuid otherId) {
+    boolean is(RemotePartitionId otherPartition, long otherStartOffset, Uuid otherId) {
         return partition.equals(otherPartition)
                 && startOffset == otherStartOffset
                 && id.equals(otherId);

@@ -4,7 +4,7 @@ import dev.odradek.base.text.LogText;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.TopicPartition;
@@ -75,7 +75,7 @@ final class ManifestJson {
     }
 
     private static void writeSegment(JsonText out, RemoteSegment segment) {
-        PartitionId partition = segment.partition();
+        RemotePartitionId partition = segment.partition();
         out.name("remoteLogSegmentId").open();
         out.name("topicIdPartition").open().field("topicId", partition.topicId());
         out.name("topicPartition").open();
@@ -176,7 +176,7 @@ final class ManifestJson {
                     "it has offsets " + startOffset + " to " + endOffset);
         }
         return new RemoteSegment(
-                new PartitionId(
+                new RemotePartitionId(
                         Uuid.parse(partitionId.text("topicId")),
                         new TopicPartition(
                                 partition.text("topic"),

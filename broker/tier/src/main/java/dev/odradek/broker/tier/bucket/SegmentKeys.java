@@ -4,7 +4,7 @@ import dev.odradek.broker.tier.bucket.BucketSettings.CustomField;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.log.remote.CustomMetadata;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.MessageWriter;
@@ -28,14 +28,14 @@ record SegmentKeys(String prefix, String path) {
     static final String LOG_START = ".odradek-start";
 
     /// Returns the keys under which a new copy is stored.
-    static SegmentKeys of(String prefix, PartitionId partition, long startOffset, Uuid id) {
+    static SegmentKeys of(String prefix, RemotePartitionId partition, long startOffset, Uuid id) {
         return new SegmentKeys(
                 prefix,
                 directory(partition) + String.format(Locale.ROOT, "%020d-%s", startOffset, id));
     }
 
     /// Returns the part that the paths of a partition's segments have in common.
-    static String directory(PartitionId partition) {
+    static String directory(RemotePartitionId partition) {
         return partition.topic() + "-" + partition.topicId() + "/" + partition.partition() + "/";
     }
 

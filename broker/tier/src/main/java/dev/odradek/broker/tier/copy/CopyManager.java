@@ -16,7 +16,7 @@ import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreHealth;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.PartitionRegistration;
@@ -65,11 +65,11 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
     private final Sweep sweep;
     private final PendingDeletions pendingDeletions;
     // The catalog's listener reads this map on other threads.
-    private final Map<PartitionId, TieredPartition> partitions = new ConcurrentHashMap<>();
+    private final Map<RemotePartitionId, TieredPartition> partitions = new ConcurrentHashMap<>();
     // Whether the catalog was told that this broker leads a partition.
-    private final Map<PartitionId, Boolean> assigned = new LinkedHashMap<>();
+    private final Map<RemotePartitionId, Boolean> assigned = new LinkedHashMap<>();
     // The tracked partitions that the image lacks.
-    private final Set<PartitionId> absent = new LinkedHashSet<>();
+    private final Set<RemotePartitionId> absent = new LinkedHashSet<>();
     private TopicsImage topics = TopicsImage.EMPTY;
 
     public CopyManager(Broker broker, Remote remote) {
@@ -119,7 +119,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
     ///
     /// @param loadedLogs the logs that the broker found on its disks. Their topics may have been
     ///   deleted while it was down
-    public void start(List<PartitionId> loadedLogs) {
+    public void start(List<RemotePartitionId> loadedLogs) {
         queue.execute(() -> {
             context.catalog().start(this::onCatalogChange);
             new StoreProbe(context).run();
@@ -147,7 +147,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         queue.execute(() -> refresh(copy));
     }
 
-    private void onCatalogChange(PartitionId id) {
+    private void onCatalogChange(RemotePartitionId id) {
         TieredPartition known = partitions.get(id);
         if (known != null) {
             known.wake();
@@ -156,7 +156,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         }
     }
 
-    private void examineIfInCustody(PartitionId id) {
+    private void examineIfInCustody(RemotePartitionId id) {
         var segments = context.catalog().segments(id);
         if (segments != null && !segments.isEmpty()) {
             sweep.examine(id);
@@ -186,11 +186,11 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         }
     }
 
-    private boolean exists(PartitionId id) {
+    private boolean exists(RemotePartitionId id) {
         return topics.partition(id.topicId(), id.partition()) != null;
     }
 
-    private void resumeDeletion(PartitionId id) {
+    private void resumeDeletion(RemotePartitionId id) {
         if (exists(id)) {
             pendingDeletions.remove(id);
         } else {
@@ -199,7 +199,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         }
     }
 
-    private void onSwept(PartitionId id) {
+    private void onSwept(RemotePartitionId id) {
         if (!partitions.containsKey(id)) {
             assign(Map.of(id, false));
         }
@@ -216,7 +216,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         }
     }
 
-    private void onReturned(PartitionId id) {
+    private void onReturned(RemotePartitionId id) {
         absent.remove(id);
         pendingDeletions.remove(id);
         track(id).onReturned();
@@ -224,7 +224,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
 
     /// Brings the given partitions in line with the replicas that this broker hosts.
     private void refresh(Collection<TopicPartition> changed) {
-        Map<PartitionId, Boolean> roles = new LinkedHashMap<>();
+        Map<RemotePartitionId, Boolean> roles = new LinkedHashMap<>();
         for (TopicPartition name : changed) {
             TopicImage topic = topics.topic(name.topic());
             PartitionRegistration registration =
@@ -232,7 +232,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
             if (topic == null || registration == null) {
                 continue;
             }
-            var id = new PartitionId(topic.id(), name);
+            var id = new RemotePartitionId(topic.id(), name);
             int brokerId = context.settings().brokerId();
             Partition replica = replicas.get(name);
             TieredPartition known = partitions.get(id);
@@ -250,14 +250,14 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         assign(roles);
     }
 
-    private TieredPartition track(PartitionId id) {
+    private TieredPartition track(RemotePartitionId id) {
         return partitions.computeIfAbsent(id, _ -> new TieredPartition(context, id, this::onDone));
     }
 
     /// @param roles whether this broker leads each partition
-    private void assign(Map<PartitionId, Boolean> roles) {
-        Set<PartitionId> leaders = new LinkedHashSet<>();
-        Set<PartitionId> followers = new LinkedHashSet<>();
+    private void assign(Map<RemotePartitionId, Boolean> roles) {
+        Set<RemotePartitionId> leaders = new LinkedHashSet<>();
+        Set<RemotePartitionId> followers = new LinkedHashSet<>();
         roles.forEach((id, isLeader) -> {
             if (!isLeader.equals(assigned.put(id, isLeader))) {
                 (isLeader ? leaders : followers).add(id);
@@ -269,7 +269,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
     }
 
     private void onDone(TieredPartition partition) {
-        PartitionId id = partition.id();
+        RemotePartitionId id = partition.id();
         partitions.remove(id);
         assigned.remove(id);
         absent.remove(id);
@@ -307,7 +307,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
     }
 
     /// Returns the led partitions with offsets that no remote segment has. Thread-safe.
-    public Set<PartitionId> partitionsWithGaps() {
+    public Set<RemotePartitionId> partitionsWithGaps() {
         return context.metrics().withGaps();
     }
 }

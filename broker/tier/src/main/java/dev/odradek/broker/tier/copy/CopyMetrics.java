@@ -6,7 +6,7 @@ import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.TopicMeters;
 import dev.odradek.broker.partition.Traffic;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +28,8 @@ final class CopyMetrics {
     private record Orphans(int segments, long bytes) {}
 
     private final BrokerMeters meters;
-    private final Map<PartitionId, Orphans> orphans = new ConcurrentHashMap<>();
-    private final Set<PartitionId> withGaps = ConcurrentHashMap.newKeySet();
+    private final Map<RemotePartitionId, Orphans> orphans = new ConcurrentHashMap<>();
+    private final Set<RemotePartitionId> withGaps = ConcurrentHashMap.newKeySet();
     // By topic, and then by the partition index as it appears in a metric name.
     private final Map<String, Map<String, LeaderGauges>> leaders = new ConcurrentHashMap<>();
 
@@ -60,11 +60,11 @@ final class CopyMetrics {
                 });
     }
 
-    Set<PartitionId> withGaps() {
+    Set<RemotePartitionId> withGaps() {
         return Set.copyOf(withGaps);
     }
 
-    void setOrphans(PartitionId partition, List<RemoteSegment> segments) {
+    void setOrphans(RemotePartitionId partition, List<RemoteSegment> segments) {
         if (segments.isEmpty()) {
             orphans.remove(partition);
         } else {
@@ -76,7 +76,7 @@ final class CopyMetrics {
         }
     }
 
-    void setHasGap(PartitionId partition, boolean hasGap) {
+    void setHasGap(RemotePartitionId partition, boolean hasGap) {
         if (hasGap) {
             withGaps.add(partition);
         } else {

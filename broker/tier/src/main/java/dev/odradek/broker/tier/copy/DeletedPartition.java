@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /// The last leader begins at once. The other replicas, and the broker that has the partition in
 /// custody, take over if no segment disappears for a task interval. Deleting twice is harmless.
 @OwnedBy("the tier queue")
-final class DeletedPartition implements Role {
+final class DeletedPartition implements TierRole {
     private static final Logger log = LoggerFactory.getLogger(DeletedPartition.class);
 
     private final CopyContext context;

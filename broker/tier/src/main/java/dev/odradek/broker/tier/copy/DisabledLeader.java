@@ -10,16 +10,16 @@ import org.slf4j.LoggerFactory;
 /// Deletes all remote segments of a partition whose tiering was disabled with
 /// `remote.log.delete.on.disable` (KIP-950).
 @OwnedBy("the tier queue")
-final class DisabledLeader implements Role {
+final class DisabledLeader implements TierRole {
     private static final Logger log = LoggerFactory.getLogger(DisabledLeader.class);
 
     private final Term term;
-    private final LogStart logStart;
+    private final LeaderLogStart logStart;
     private boolean isSecuring;
 
     DisabledLeader(Term term) {
         this.term = term;
-        this.logStart = new LogStart(term);
+        this.logStart = new LeaderLogStart(term);
     }
 
     @Override

@@ -31,7 +31,7 @@ final class Expirer {
 
     private final Term term;
     private final CopyContext context;
-    private final LogStart logStart;
+    private final LeaderLogStart logStart;
     private final Set<Uuid> watchedCopies = new HashSet<>();
     private @Nullable Planned planned;
     private boolean isSecuring;
@@ -40,7 +40,7 @@ final class Expirer {
     // Metrics read this on other threads.
     private volatile long planningMs;
 
-    Expirer(Term term, LogStart logStart) {
+    Expirer(Term term, LeaderLogStart logStart) {
         this.term = term;
         this.context = term.context();
         this.logStart = logStart;

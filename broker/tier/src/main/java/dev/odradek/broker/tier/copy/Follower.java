@@ -8,7 +8,7 @@ import dev.odradek.log.remote.TierCoverage;
 /// Learns from the catalog how far the leader has copied, so that the replica may delete those
 /// records locally.
 @OwnedBy("the tier queue")
-final class Follower implements Role {
+final class Follower implements TierRole {
     private final Term term;
     private final EpochRecovery epochRecovery;
 

@@ -1,6 +1,6 @@
 package dev.odradek.broker.tier.copy;
 
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ImageDelta;
@@ -23,7 +23,7 @@ import java.util.Set;
 ///   topic configs
 record ImageChanges(
         Set<TopicPartition> replicas,
-        Set<PartitionId> ledBeforeDeletion,
+        Set<RemotePartitionId> ledBeforeDeletion,
         List<Uuid> recordedDeletions,
         List<Uuid> createdTopics,
         boolean hasDeletedTopics,
@@ -45,13 +45,13 @@ record ImageChanges(
                         .forEach(index -> replicas.add(new TopicPartition(topic.name(), index)));
             }
         }
-        Set<PartitionId> led = new LinkedHashSet<>();
+        Set<RemotePartitionId> led = new LinkedHashSet<>();
         for (TopicImage topic : delta.topics().deleted()) {
             topic.partitions()
                     .forEach((index, partition) -> {
                         if (partition.leader() == brokerId) {
                             led.add(
-                                    new PartitionId(
+                                    new RemotePartitionId(
                                             topic.id(), new TopicPartition(topic.name(), index)));
                         }
                     });

@@ -14,12 +14,12 @@ import org.slf4j.LoggerFactory;
 /// Copies and expires the segments of a tiered partition. It does neither before the catalog
 /// includes everything that earlier leaders have recorded.
 @OwnedBy("the tier queue")
-final class Leader implements Role {
+final class Leader implements TierRole {
     private static final Logger log = LoggerFactory.getLogger(Leader.class);
 
     private final Term term;
     private final Copier copier;
-    private final LogStart logStart;
+    private final LeaderLogStart logStart;
     private final StoredLogStart storedStart;
     private final Expirer expirer;
     private final EpochRecovery epochRecovery;
@@ -37,7 +37,7 @@ final class Leader implements Role {
     Leader(Term term) {
         this.term = term;
         this.copier = new Copier(term);
-        this.logStart = new LogStart(term);
+        this.logStart = new LeaderLogStart(term);
         this.storedStart = new StoredLogStart(term);
         this.expirer = new Expirer(term, logStart);
         this.epochRecovery = new EpochRecovery(term);

@@ -2,7 +2,7 @@ package dev.odradek.broker.tier.copy;
 
 import dev.odradek.log.LogTiering;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import java.util.Objects;
 
@@ -18,7 +18,7 @@ final class LeaderGauges {
         this.expirer = expirer;
     }
 
-    PartitionId id() {
+    RemotePartitionId id() {
         return term.id();
     }
 

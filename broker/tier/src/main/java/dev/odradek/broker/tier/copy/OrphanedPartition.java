@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /// although this broker has seen no deletion of its topic. Deletes only the segments whose deletion
 /// the operator or another broker has recorded.
 @OwnedBy("the tier queue")
-final class OrphanedPartition implements Role {
+final class OrphanedPartition implements TierRole {
     private static final Logger log = LoggerFactory.getLogger(OrphanedPartition.class);
 
     private final CopyContext context;

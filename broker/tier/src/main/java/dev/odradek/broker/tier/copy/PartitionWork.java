@@ -1,7 +1,7 @@
 package dev.odradek.broker.tier.copy;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.wire.codec.Uuid;
@@ -15,19 +15,19 @@ import java.util.function.Consumer;
 @OwnedBy("the tier queue")
 final class PartitionWork {
     private final CopyContext context;
-    private final PartitionId id;
+    private final RemotePartitionId id;
     private final Runnable wake;
     private final Deletions deletions;
     private final Set<Uuid> copies = new HashSet<>();
 
-    PartitionWork(CopyContext context, PartitionId id, Runnable wake) {
+    PartitionWork(CopyContext context, RemotePartitionId id, Runnable wake) {
         this.context = context;
         this.id = id;
         this.wake = wake;
         this.deletions = new Deletions(context, wake);
     }
 
-    PartitionId id() {
+    RemotePartitionId id() {
         return id;
     }
 

@@ -4,7 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.log.checkpoint.RemoteDeletionsFile;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +24,7 @@ final class PendingDeletions {
     private final WorkerPool pool;
     private final Disk disk;
     private final Path directory;
-    private final Set<PartitionId> partitions = new LinkedHashSet<>();
+    private final Set<RemotePartitionId> partitions = new LinkedHashSet<>();
     private boolean hasChanged;
     // Also set until the file has been read, so that its entries are not overwritten.
     private boolean isBusy = true;
@@ -37,7 +37,7 @@ final class PendingDeletions {
     }
 
     /// Passes each partition that an earlier process has left to `onFound`.
-    void load(Consumer<PartitionId> onFound) {
+    void load(Consumer<RemotePartitionId> onFound) {
         queue.await(
                 TierQueue.call(pool, () -> RemoteDeletionsFile.read(disk, directory)),
                 found -> {
@@ -48,12 +48,12 @@ final class PendingDeletions {
                 failure -> onFailure("read", failure));
     }
 
-    void add(PartitionId partition) {
+    void add(RemotePartitionId partition) {
         hasChanged |= partitions.add(partition);
         save();
     }
 
-    void remove(PartitionId partition) {
+    void remove(RemotePartitionId partition) {
         hasChanged |= partitions.remove(partition);
         save();
     }
@@ -66,7 +66,7 @@ final class PendingDeletions {
         // A later task, so that all partitions of a topic share one write.
         queue.execute(() -> {
             hasChanged = false;
-            List<PartitionId> content = List.copyOf(partitions);
+            List<RemotePartitionId> content = List.copyOf(partitions);
             queue.await(
                     TierQueue.call(
                             pool,

@@ -1,7 +1,7 @@
 package dev.odradek.broker.tier.copy;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -22,13 +22,16 @@ final class Sweep {
     private static final int DELETED_TOPICS_MAX = 100_000;
 
     private final MetadataBarrier barrier;
-    private final Predicate<PartitionId> exists;
-    private final Consumer<PartitionId> onAbsent;
-    private final Set<PartitionId> suspects = new HashSet<>();
+    private final Predicate<RemotePartitionId> exists;
+    private final Consumer<RemotePartitionId> onAbsent;
+    private final Set<RemotePartitionId> suspects = new HashSet<>();
     private final SequencedSet<Uuid> deletedTopics = new LinkedHashSet<>();
 
     /// @param exists looks a partition up in the latest image
-    Sweep(MetadataBarrier barrier, Predicate<PartitionId> exists, Consumer<PartitionId> onAbsent) {
+    Sweep(
+            MetadataBarrier barrier,
+            Predicate<RemotePartitionId> exists,
+            Consumer<RemotePartitionId> onAbsent) {
         this.barrier = barrier;
         this.exists = exists;
         this.onAbsent = onAbsent;
@@ -45,12 +48,12 @@ final class Sweep {
     }
 
     /// Whether this broker has seen the record that deleted the partition's topic.
-    boolean isDeleted(PartitionId partition) {
+    boolean isDeleted(RemotePartitionId partition) {
         return deletedTopics.contains(partition.topicId());
     }
 
     /// @param partition a partition that is known to have existed before this call
-    void examine(PartitionId partition) {
+    void examine(RemotePartitionId partition) {
         if (exists.test(partition) || !suspects.add(partition)) {
             return;
         }

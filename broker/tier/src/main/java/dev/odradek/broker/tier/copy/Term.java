@@ -4,7 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.LeaderEpochs;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.TierCoverage;
 import java.util.function.BooleanSupplier;
@@ -23,7 +23,7 @@ record Term(
         return current.getAsBoolean();
     }
 
-    PartitionId id() {
+    RemotePartitionId id() {
         return work.id();
     }
 

@@ -4,13 +4,13 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.TieringConfig;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A partition that has, or may have, remote segments. Selects this broker's [Role] for it.
+/// A partition that has, or may have, remote segments. Selects this broker's [TierRole] for it.
 ///
 /// | topic | leader | other replica |
 /// | --- | --- | --- |
@@ -32,19 +32,19 @@ final class TieredPartition {
     private @Nullable Partition replica;
     private @Nullable Alarm alarm;
     private @Nullable Standing standing;
-    private Role role = Role.NONE;
+    private TierRole role = TierRole.NONE;
     // Stays set if `remote.log.delete.on.disable` is reset before all segments are deleted.
     private boolean deletesOnDisable;
     private boolean isDone;
 
     /// @param onDone called once when the partition needs no further work
-    TieredPartition(CopyContext context, PartitionId id, Consumer<TieredPartition> onDone) {
+    TieredPartition(CopyContext context, RemotePartitionId id, Consumer<TieredPartition> onDone) {
         this.context = context;
         this.work = new PartitionWork(context, id, this::wake);
         this.onDone = onDone;
     }
 
-    PartitionId id() {
+    RemotePartitionId id() {
         return work.id();
     }
 
@@ -152,7 +152,7 @@ final class TieredPartition {
 
     private void endTerm() {
         role.end();
-        role = Role.NONE;
+        role = TierRole.NONE;
         standing = null;
     }
 

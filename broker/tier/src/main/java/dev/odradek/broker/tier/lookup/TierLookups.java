@@ -16,7 +16,7 @@ import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.broker.tier.store.StoreHealth;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.CountedSegment;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.wire.ErrorCode;
@@ -161,7 +161,8 @@ public final class TierLookups implements RemoteLookups {
     }
 
     @Override
-    public CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset) {
+    public CompletableFuture<List<RemoteSegment>> segmentsAt(
+            RemotePartitionId partition, long offset) {
         RemoteSegments loaded = catalog.segments(partition);
         List<RemoteSegment> known = loaded == null ? List.of() : loaded.finishedAt(offset);
         // The leader may have read the record of a copy before this broker has.
@@ -185,7 +186,7 @@ public final class TierLookups implements RemoteLookups {
     }
 
     private @Nullable RemoteSegments segments(PartitionLog log) {
-        return catalog.segments(new PartitionId(log.topicId(), log.topicPartition()));
+        return catalog.segments(new RemotePartitionId(log.topicId(), log.topicPartition()));
     }
 
     private Source source(BooleanSupplier isAbandoned) {

@@ -4,7 +4,7 @@ import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.RemoteWait;
 import dev.odradek.broker.tier.store.SegmentCatalog;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,8 +26,8 @@ final class GapChecks {
 
     private final SegmentCatalog catalog;
     private final TaskQueue timers;
-    private final Map<PartitionId, RemoteWait> inFlight = new ConcurrentHashMap<>();
-    private final Map<PartitionId, Result> results = new ConcurrentHashMap<>();
+    private final Map<RemotePartitionId, RemoteWait> inFlight = new ConcurrentHashMap<>();
+    private final Map<RemotePartitionId, Result> results = new ConcurrentHashMap<>();
 
     /// @param segments all segments that had been copied when the check started
     /// @param localStartOffset the local log start offset before the check started
@@ -39,7 +39,7 @@ final class GapChecks {
     }
 
     /// Returns the result of a recent check, or null.
-    @Nullable Result result(PartitionId partition) {
+    @Nullable Result result(RemotePartitionId partition) {
         return results.get(partition);
     }
 
@@ -48,7 +48,7 @@ final class GapChecks {
     /// @return a wait that is signaled when there is a result, or when a failed check may be
     ///   repeated
     RemoteWait check(RemoteLog log) {
-        PartitionId partition = log.partition();
+        RemotePartitionId partition = log.partition();
         var done = new RemoteWait();
         RemoteWait running = inFlight.putIfAbsent(partition, done);
         if (running != null) {
@@ -67,14 +67,15 @@ final class GapChecks {
         return done;
     }
 
-    private void onResult(PartitionId partition, RemoteSegments segments, long localStartOffset) {
+    private void onResult(
+            RemotePartitionId partition, RemoteSegments segments, long localStartOffset) {
         var result = new Result(segments, localStartOffset);
         results.put(partition, result);
         timers.schedule(RESULT_MS, () -> results.remove(partition, result));
         end(partition);
     }
 
-    private void onFailure(PartitionId partition, Throwable failure) {
+    private void onFailure(RemotePartitionId partition, Throwable failure) {
         failures.warn(
                 partition,
                 () ->
@@ -85,7 +86,7 @@ final class GapChecks {
         timers.schedule(RETRY_MS, () -> end(partition));
     }
 
-    private void end(PartitionId partition) {
+    private void end(RemotePartitionId partition) {
         RemoteWait done = inFlight.remove(partition);
         if (done != null) {
             done.signal();

@@ -5,7 +5,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.partition.RemoteWait;
 import dev.odradek.log.remote.CountedSegment;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,7 +51,7 @@ final class ReadStreams {
     private final StreamTasks tasks;
 
     @GuardedBy("this")
-    private final Map<PartitionId, List<ReadStream>> byPartition = new HashMap<>();
+    private final Map<RemotePartitionId, List<ReadStream>> byPartition = new HashMap<>();
 
     /// In the order of their last read.
     @GuardedBy("this")

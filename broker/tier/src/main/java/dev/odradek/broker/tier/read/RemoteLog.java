@@ -4,7 +4,7 @@ import dev.odradek.broker.partition.TopicMeters;
 import dev.odradek.log.LogOffsets;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.CountedSegment;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///   the catalog lags
 /// @param gapCheck the result of a recent check of the gaps between the segments, or null
 record RemoteLog(
-        PartitionId partition,
+        RemotePartitionId partition,
         LogOffsets offsets,
         long localStartOffset,
         RemoteSegments segments,

@@ -15,7 +15,7 @@ import dev.odradek.log.LogTiering.LocalAborts;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.index.AbortedTransaction;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ final class StreamingReader implements RemoteReader {
             ReadBound bound,
             boolean atLeastOneBatch) {
         PartitionLog local = partition.log();
-        var id = new PartitionId(local.topicId(), local.topicPartition());
+        var id = new RemotePartitionId(local.topicId(), local.topicPartition());
         RemoteSegments segments = catalog.segments(id);
         if (segments == null || offset >= remoteEnd) {
             // In the second case, the log has just been restarted at a lower offset.

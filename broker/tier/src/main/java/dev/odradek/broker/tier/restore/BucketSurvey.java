@@ -6,7 +6,7 @@ import dev.odradek.broker.tier.bucket.ListedSegment;
 import dev.odradek.broker.tier.lookup.LogStateReader;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.topic.CatalogRecords;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ public final class BucketSurvey {
     }
 
     private void add(String prefix, ListedSegment segment) {
-        PartitionId partition = segment.partition();
+        RemotePartitionId partition = segment.partition();
         if (!scope.topics().test(partition.topic()) || prefixes.containsKey(segment.id())) {
             return;
         }

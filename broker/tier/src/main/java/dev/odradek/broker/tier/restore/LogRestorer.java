@@ -12,7 +12,7 @@ import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.LogTiering;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -43,7 +43,8 @@ public final class LogRestorer implements RemoteRestorer, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> restore(Partition partition) {
-        return catalog.latest(new PartitionId(partition.topicId(), partition.topicPartition()))
+        return catalog.latest(
+                        new RemotePartitionId(partition.topicId(), partition.topicPartition()))
                 .thenAcceptAsync(segments -> restore(partition, segments), workers::execute)
                 .whenComplete((_, failure) -> {
                     if (failure != null && !isClosed) {

@@ -7,7 +7,7 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.remote.CountedSegment;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param deletedUntil the log start offset that a leader has stored with a segment, or 0
 /// @param lastEpoch the leader epoch of the last record, even if that was deleted, or 0
 public record PartitionPlan(
-        PartitionId partition,
+        RemotePartitionId partition,
         @Nullable Lineage lineage,
         List<RemoteSegment> segments,
         List<RemoteSegment> superseded,
@@ -54,7 +54,7 @@ public record PartitionPlan(
     /// @param unreadable the messages about the copies whose manifest could not be read
     /// @throws StoreException if the store is unavailable
     static PartitionPlan of(
-            PartitionId partition,
+            RemotePartitionId partition,
             List<RemoteSegment> copies,
             Map<RemoteSegment, Long> logStarts,
             int incomplete,

@@ -1,6 +1,6 @@
 package dev.odradek.broker.tier.store;
 
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import java.util.Set;
@@ -18,23 +18,23 @@ public interface SegmentCatalog extends AutoCloseable {
     ///
     /// @param onChange called on an arbitrary thread when a partition has been loaded, its segments
     ///   have changed, or it has entered [#custody]. Must not block
-    void start(Consumer<PartitionId> onChange);
+    void start(Consumer<RemotePartitionId> onChange);
 
     /// Loads and follows the metadata of partitions that have a replica on this broker. Also called
     /// when their leadership changes. Partitions that are not listed keep their assignment.
-    void assign(Set<PartitionId> leaders, Set<PartitionId> followers);
+    void assign(Set<RemotePartitionId> leaders, Set<RemotePartitionId> followers);
 
     /// Stops following partitions whose replicas have left this broker. Their segments remain.
-    void release(Set<PartitionId> partitions);
+    void release(Set<RemotePartitionId> partitions);
 
     /// Returns the segments of an assigned partition, or of one in [#custody].
     ///
     /// @return null while the metadata is not loaded
-    @Nullable RemoteSegments segments(PartitionId partition);
+    @Nullable RemoteSegments segments(RemotePartitionId partition);
 
     /// Like [#segments], but waits until they include every change that any broker had completed
     /// before this call.
-    CompletableFuture<RemoteSegments> latest(PartitionId partition);
+    CompletableFuture<RemoteSegments> latest(RemotePartitionId partition);
 
     /// Records a new segment, or the new state of a known one. Completes when the change is durable
     /// and, for a partition that is still followed, visible in [#segments]. After a failure, the
@@ -46,7 +46,7 @@ public interface SegmentCatalog extends AutoCloseable {
     /// Returns the partitions whose segments this broker deletes or reports if their topic no
     /// longer exists, whether or not it has a replica. Empty if the catalog cannot enumerate
     /// partitions.
-    Set<PartitionId> custody();
+    Set<RemotePartitionId> custody();
 
     @Override
     void close();

@@ -2,7 +2,7 @@ package dev.odradek.broker.tier.store;
 
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentSource;
 import dev.odradek.wire.codec.Uuid;
@@ -59,7 +59,7 @@ public interface SegmentStore extends AutoCloseable {
     /// catalog lists them.
     ///
     /// @return null if the store cannot be listed
-    default @Nullable Set<Uuid> copiesBefore(PartitionId partition, long offset)
+    default @Nullable Set<Uuid> copiesBefore(RemotePartitionId partition, long offset)
             throws StoreException {
         return null;
     }

@@ -1,6 +1,6 @@
 package dev.odradek.broker.tier.store;
 
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -17,9 +17,9 @@ public final class UnreadableOffsets {
     /// Above this number, a partition forgets its lowest offsets, which expire first.
     private static final int OFFSETS_MAX = 64;
 
-    private final Map<PartitionId, NavigableSet<Long>> offsets = new ConcurrentHashMap<>();
+    private final Map<RemotePartitionId, NavigableSet<Long>> offsets = new ConcurrentHashMap<>();
 
-    public void onFailure(PartitionId partition, long offset, StoreException failure) {
+    public void onFailure(RemotePartitionId partition, long offset, StoreException failure) {
         if (failure.kind() == StoreException.Kind.DAMAGED
                 || failure.kind() == StoreException.Kind.NOT_FOUND) {
             update(
@@ -34,16 +34,16 @@ public final class UnreadableOffsets {
     }
 
     /// Reports that the offsets from `from` to before `until` were read.
-    public void onRead(PartitionId partition, long from, long until) {
+    public void onRead(RemotePartitionId partition, long from, long until) {
         if (offsets.containsKey(partition)) {
             update(partition, known -> known.removeIf(each -> each >= from && each < until));
         }
     }
 
     /// Drops the offsets that fail a test, and returns the first remaining one of each partition.
-    public Map<PartitionId, Long> retain(BiPredicate<PartitionId, Long> test) {
-        var firsts = new HashMap<PartitionId, Long>();
-        for (PartitionId partition : offsets.keySet()) {
+    public Map<RemotePartitionId, Long> retain(BiPredicate<RemotePartitionId, Long> test) {
+        var firsts = new HashMap<RemotePartitionId, Long>();
+        for (RemotePartitionId partition : offsets.keySet()) {
             update(
                     partition,
                     known -> {
@@ -56,7 +56,7 @@ public final class UnreadableOffsets {
         return firsts;
     }
 
-    private void update(PartitionId partition, Consumer<NavigableSet<Long>> change) {
+    private void update(RemotePartitionId partition, Consumer<NavigableSet<Long>> change) {
         offsets.compute(
                 partition,
                 (_, before) -> {

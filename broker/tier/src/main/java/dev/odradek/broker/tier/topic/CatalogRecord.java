@@ -1,7 +1,7 @@
 package dev.odradek.broker.tier.topic;
 
 import dev.odradek.log.remote.CustomMetadata;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A record of `__remote_log_metadata`. [CatalogRecords] has the encoding.
 public sealed interface CatalogRecord {
-    PartitionId partition();
+    RemotePartitionId partition();
 
     /// Returns the segments of the partition after this record. As in Kafka, a record that
     /// describes an impossible transition has no effect.
@@ -19,7 +19,7 @@ public sealed interface CatalogRecord {
     /// A copy has started.
     record SegmentAdded(RemoteSegment segment) implements CatalogRecord {
         @Override
-        public PartitionId partition() {
+        public RemotePartitionId partition() {
             return segment.partition();
         }
 
@@ -35,7 +35,7 @@ public sealed interface CatalogRecord {
 
     /// A segment has entered a later state.
     record SegmentUpdated(
-            PartitionId partition,
+            RemotePartitionId partition,
             Uuid id,
             SegmentState state,
             @Nullable CustomMetadata customMetadata,
@@ -58,7 +58,7 @@ public sealed interface CatalogRecord {
 
     /// All segments of a partition have been deleted. Brokers do not write this record, but
     /// external cleanup tools do.
-    record PartitionDeleted(PartitionId partition) implements CatalogRecord {
+    record PartitionDeleted(RemotePartitionId partition) implements CatalogRecord {
         @Override
         public RemoteSegments applyTo(RemoteSegments segments) {
             return RemoteSegments.EMPTY;

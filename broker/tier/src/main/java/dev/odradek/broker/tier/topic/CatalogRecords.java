@@ -5,7 +5,7 @@ import dev.odradek.broker.tier.topic.CatalogRecord.SegmentAdded;
 import dev.odradek.broker.tier.topic.CatalogRecord.SegmentUpdated;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.CustomMetadata;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.raft.record.RecordSerde;
@@ -20,7 +20,7 @@ import dev.odradek.wire.metadata.RemoteLogSegmentMetadataRecord;
 import dev.odradek.wire.metadata.RemoteLogSegmentMetadataSnapshotRecord;
 import dev.odradek.wire.metadata.RemoteLogSegmentMetadataUpdateRecord;
 import dev.odradek.wire.metadata.RemotePartitionDeleteMetadataRecord;
-import dev.odradek.wire.record.KeyHash;
+import dev.odradek.wire.record.Murmur2;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -50,12 +50,12 @@ public final class CatalogRecords {
     /// Returns the partition of `__remote_log_metadata` that holds the records of `partition`.
     ///
     /// @param count the number of partitions of `__remote_log_metadata`
-    public static int partitionOf(PartitionId partition, int count) {
+    public static int partitionOf(RemotePartitionId partition, int count) {
         Uuid id = partition.topicId();
         int hash =
                 Objects.hash(
                         id.leastSignificantBits(), id.mostSignificantBits(), partition.partition());
-        return KeyHash.partitionOf(ByteBuffer.allocate(Integer.BYTES).putInt(hash).array(), count);
+        return Murmur2.partitionOf(ByteBuffer.allocate(Integer.BYTES).putInt(hash).array(), count);
     }
 
     /// Returns the value of the record that announces the state of a segment. Records have no key.
@@ -91,7 +91,7 @@ public final class CatalogRecords {
                         .customMetadata(bytesOf(segment.customMetadata()))
                         .remoteLogSegmentState(idOf(segment.state()))
                         .txnIndexEmpty(segment.transactionIndexEmpty());
-        PartitionId partition = segment.partition();
+        RemotePartitionId partition = segment.partition();
         record.remoteLogSegmentId()
                 .id(segment.id())
                 .topicIdPartition()
@@ -115,7 +115,7 @@ public final class CatalogRecords {
                         .eventTimestampMs(segment.eventTimestampMs())
                         .customMetadata(bytesOf(segment.customMetadata()))
                         .remoteLogSegmentState(idOf(segment.state()));
-        PartitionId partition = segment.partition();
+        RemotePartitionId partition = segment.partition();
         record.remoteLogSegmentId()
                 .id(segment.id())
                 .topicIdPartition()
@@ -132,7 +132,8 @@ public final class CatalogRecords {
     ///   partition, or an early stage of a partition's deletion
     /// @throws MalformedMessageException if the bytes are not a valid record
     /// @throws UnsupportedVersionException if a later release wrote the record
-    public static @Nullable CatalogRecord decode(ByteBuf value, UnaryOperator<PartitionId> intern) {
+    public static @Nullable CatalogRecord decode(
+            ByteBuf value, UnaryOperator<RemotePartitionId> intern) {
         var reader = new MessageReader(value);
         if (reader.readUnsignedVarint() != FRAME_VERSION) {
             throw new MalformedMessageException(0, "unknown frame version");
@@ -158,7 +159,7 @@ public final class CatalogRecords {
     }
 
     private static CatalogRecord from(
-            RemoteLogSegmentMetadataRecord record, UnaryOperator<PartitionId> intern) {
+            RemoteLogSegmentMetadataRecord record, UnaryOperator<RemotePartitionId> intern) {
         var owner = record.remoteLogSegmentId().topicIdPartition();
         var epochs = new ArrayList<EpochEntry>(record.segmentLeaderEpochs().size());
         for (var epoch : record.segmentLeaderEpochs()) {
@@ -186,7 +187,7 @@ public final class CatalogRecords {
     }
 
     private static CatalogRecord from(
-            RemoteLogSegmentMetadataUpdateRecord record, UnaryOperator<PartitionId> intern) {
+            RemoteLogSegmentMetadataUpdateRecord record, UnaryOperator<RemotePartitionId> intern) {
         var owner = record.remoteLogSegmentId().topicIdPartition();
         return new SegmentUpdated(
                 intern.apply(partitionId(owner.id(), owner.name(), owner.partition())),
@@ -198,7 +199,7 @@ public final class CatalogRecords {
     }
 
     private static @Nullable CatalogRecord from(
-            RemotePartitionDeleteMetadataRecord record, UnaryOperator<PartitionId> intern) {
+            RemotePartitionDeleteMetadataRecord record, UnaryOperator<RemotePartitionId> intern) {
         var owner = record.topicIdPartition();
         return record.remotePartitionDeleteState() == DELETE_PARTITION_FINISHED
                 ? new PartitionDeleted(
@@ -206,8 +207,8 @@ public final class CatalogRecords {
                 : null;
     }
 
-    private static PartitionId partitionId(Uuid topicId, String topic, int partition) {
-        return new PartitionId(topicId, new TopicPartition(topic, partition));
+    private static RemotePartitionId partitionId(Uuid topicId, String topic, int partition) {
+        return new RemotePartitionId(topicId, new TopicPartition(topic, partition));
     }
 
     static byte idOf(SegmentState state) {

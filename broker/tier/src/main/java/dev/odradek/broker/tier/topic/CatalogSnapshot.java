@@ -3,7 +3,7 @@ package dev.odradek.broker.tier.topic;
 import dev.odradek.broker.tier.topic.ReplayState.Saved;
 import dev.odradek.broker.tier.topic.ReplayState.SavedPartition;
 import dev.odradek.log.epoch.EpochEntry;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.wire.TopicPartition;
@@ -128,7 +128,7 @@ record CatalogSnapshot(Uuid topicId, List<Saved> states) {
 
     private static SavedPartition readPartition(MessageReader in) {
         var id =
-                new PartitionId(
+                new RemotePartitionId(
                         in.readUuid(), new TopicPartition(in.readString(true), in.readInt()));
         long firstOffset = in.readLong();
         int count = in.readInt();
@@ -140,7 +140,7 @@ record CatalogSnapshot(Uuid topicId, List<Saved> states) {
                         : RemoteSegments.of(list(count, () -> readSegment(id, in))));
     }
 
-    private static RemoteSegment readSegment(PartitionId partition, MessageReader in) {
+    private static RemoteSegment readSegment(RemotePartitionId partition, MessageReader in) {
         return new RemoteSegment(
                 partition,
                 in.readUuid(),

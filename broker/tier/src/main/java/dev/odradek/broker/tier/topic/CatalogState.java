@@ -3,7 +3,7 @@ package dev.odradek.broker.tier.topic;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.client.topic.TopicLeader;
 import dev.odradek.broker.client.topic.TopicPoller;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
@@ -35,9 +35,9 @@ final class CatalogState {
     private final TopicPoller poller;
     private final Runnable onActivity;
     private final Runnable onLocated;
-    private final Set<PartitionId> assigned = new LinkedHashSet<>();
-    private final Map<PartitionId, RemoteSegments> published = new ConcurrentHashMap<>();
-    private final Set<PartitionId> custody = ConcurrentHashMap.newKeySet();
+    private final Set<RemotePartitionId> assigned = new LinkedHashSet<>();
+    private final Map<RemotePartitionId, RemoteSegments> published = new ConcurrentHashMap<>();
+    private final Set<RemotePartitionId> custody = ConcurrentHashMap.newKeySet();
 
     /// Empty until the topic exists.
     private final List<MetadataShard> shards = new ArrayList<>();
@@ -45,7 +45,7 @@ final class CatalogState {
     private ShardRouter router = new ShardRouter(shards);
     private Uuid topicId = Uuid.ZERO;
     private TopicsImage topics = TopicsImage.EMPTY;
-    private Consumer<PartitionId> onChange = _ -> {};
+    private Consumer<RemotePartitionId> onChange = _ -> {};
 
     /// @param onActivity called when there may be something to [#trim] or to [#save]
     /// @param onLocated called when [#isLocated] may have become true for a partition
@@ -57,17 +57,17 @@ final class CatalogState {
                 new TopicPoller(context.client(), () -> shards.stream().map(MetadataShard::reader));
     }
 
-    void onChange(Consumer<PartitionId> listener) {
+    void onChange(Consumer<RemotePartitionId> listener) {
         onChange = listener;
     }
 
     /// May be called on any thread.
-    @Nullable RemoteSegments segments(PartitionId partition) {
+    @Nullable RemoteSegments segments(RemotePartitionId partition) {
         return published.get(partition);
     }
 
     /// Returns a live view. May be called on any thread.
-    Set<PartitionId> custody() {
+    Set<RemotePartitionId> custody() {
         return Collections.unmodifiableSet(custody);
     }
 
@@ -76,33 +76,33 @@ final class CatalogState {
     }
 
     /// Returns the shard of a partition. The state must be open.
-    MetadataShard shardOf(PartitionId partition) {
+    MetadataShard shardOf(RemotePartitionId partition) {
         return router.shardOf(partition);
     }
 
     /// Whether the shard of a partition is known.
-    boolean isLocated(PartitionId partition) {
+    boolean isLocated(RemotePartitionId partition) {
         return isOpen() && router.isLocated(partition);
     }
 
     /// Explains why a call has not completed. The state must be open.
-    String problem(PartitionId partition) {
+    String problem(RemotePartitionId partition) {
         return router.awaitedBy(partition).problem();
     }
 
-    void assign(PartitionId partition) {
+    void assign(RemotePartitionId partition) {
         if (assigned.add(partition) && isOpen()) {
             load(partition);
         }
     }
 
-    private void load(PartitionId partition) {
+    private void load(RemotePartitionId partition) {
         MetadataShard shard = shardOf(partition);
         shard.load(partition);
         publish(shard, partition);
     }
 
-    void release(PartitionId partition) {
+    void release(RemotePartitionId partition) {
         if (assigned.remove(partition) && isOpen()) {
             publish(shardOf(partition), partition);
             onActivity.run();
@@ -183,7 +183,7 @@ final class CatalogState {
                 review(shard);
             }
         }
-        for (PartitionId partition : custody) {
+        for (RemotePartitionId partition : custody) {
             publish(shardOf(partition), partition);
         }
     }
@@ -198,7 +198,7 @@ final class CatalogState {
     }
 
     private void loadOrphans(MetadataShard shard) {
-        for (PartitionId partition : shard.state().partitions()) {
+        for (RemotePartitionId partition : shard.state().partitions()) {
             if (isOrphanOf(shard, partition)) {
                 shard.load(partition);
                 publish(shard, partition);
@@ -210,7 +210,7 @@ final class CatalogState {
         return shard.reader().leader().brokerId() == context.nodeId();
     }
 
-    private boolean isOrphanOf(MetadataShard shard, PartitionId partition) {
+    private boolean isOrphanOf(MetadataShard shard, RemotePartitionId partition) {
         return leads(shard)
                 && topics.partition(partition.topicId(), partition.partition()) == null
                 && shardOf(partition).equals(shard);
@@ -221,7 +221,7 @@ final class CatalogState {
             // In a later task, because loading may rewind the reader that is reporting.
             context.queue().tryExecute(this::reroute);
         }
-        for (PartitionId partition : shard.state().takeChanged()) {
+        for (RemotePartitionId partition : shard.state().takeChanged()) {
             publish(shardOf(partition), partition);
         }
         poller.include(shard.reader());
@@ -238,7 +238,7 @@ final class CatalogState {
         }
     }
 
-    private void publish(MetadataShard shard, PartitionId partition) {
+    private void publish(MetadataShard shard, RemotePartitionId partition) {
         RemoteSegments segments = isLocated(partition) ? shard.state().segments(partition) : null;
         boolean isInCustody =
                 segments != null && !segments.isEmpty() && isOrphanOf(shard, partition);
@@ -258,9 +258,9 @@ final class CatalogState {
     /// Frees the segments of partitions that are no longer needed.
     ///
     /// @param isInUse whether a call for the partition is pending
-    void trim(Predicate<PartitionId> isInUse) {
+    void trim(Predicate<RemotePartitionId> isInUse) {
         for (MetadataShard shard : shards) {
-            for (PartitionId partition : shard.state().partitions()) {
+            for (RemotePartitionId partition : shard.state().partitions()) {
                 boolean mayEnterCustody =
                         isOrphanOf(shard, partition) && shard.state().segments(partition) == null;
                 if (!published.containsKey(partition)

@@ -2,21 +2,21 @@ package dev.odradek.broker.tier.topic;
 
 import dev.odradek.broker.client.topic.TopicLeader;
 import dev.odradek.broker.client.topic.TopicReader;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.wire.codec.MalformedMessageException;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// One partition of `__remote_log_metadata`, with its state, its reader and its writer.
-record MetadataShard(ReplayState state, TopicReader reader, MetadataWriter writer) {
+record MetadataShard(ReplayState state, TopicReader reader, CatalogWriter writer) {
     /// @param followsNew see [ReplayState]
     /// @param onProgress see [TopicReader]
     static MetadataShard open(
             CatalogContext context,
             TopicLeader leader,
             ReplayState.Saved saved,
-            Predicate<PartitionId> followsNew,
+            Predicate<RemotePartitionId> followsNew,
             Runnable onProgress) {
         var state =
                 new ReplayState(
@@ -33,11 +33,11 @@ record MetadataShard(ReplayState state, TopicReader reader, MetadataWriter write
                                                                         leader.name(),
                                                                         defect)));
         var reader = new TopicReader(context.client(), leader, state, onProgress);
-        return new MetadataShard(state, reader, new MetadataWriter(context, reader, state));
+        return new MetadataShard(state, reader, new CatalogWriter(context, reader, state));
     }
 
     /// Follows a partition, and starts loading it if necessary.
-    void load(PartitionId partition) {
+    void load(RemotePartitionId partition) {
         state.follow(partition);
         if (state.segments(partition) == null) {
             reader.sync();

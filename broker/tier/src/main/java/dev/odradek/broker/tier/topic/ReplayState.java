@@ -1,7 +1,7 @@
 package dev.odradek.broker.tier.topic;
 
 import dev.odradek.broker.client.topic.Replay;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.record.BatchScanner;
@@ -34,11 +34,11 @@ final class ReplayState implements Replay {
     /// A limit for compressed batches of other producers, far above the size of any real batch.
     private static final long DECOMPRESSED_BYTES_MAX = 64L << 20;
 
-    private final Map<PartitionId, Entry> entries = new LinkedHashMap<>();
-    private final Set<PartitionId> changed = new LinkedHashSet<>();
-    private final List<PartitionId> discovered = new ArrayList<>();
+    private final Map<RemotePartitionId, Entry> entries = new LinkedHashMap<>();
+    private final Set<RemotePartitionId> changed = new LinkedHashSet<>();
+    private final List<RemotePartitionId> discovered = new ArrayList<>();
     private final Set<Entry> loading = new LinkedHashSet<>();
-    private final Predicate<PartitionId> followsNew;
+    private final Predicate<RemotePartitionId> followsNew;
     private final BiConsumer<Long, String> onMalformed;
 
     private long position;
@@ -51,7 +51,7 @@ final class ReplayState implements Replay {
     private long recordsSinceSaved;
 
     private static final class Entry {
-        final PartitionId id;
+        final RemotePartitionId id;
         long firstOffset = NO_OFFSET;
 
         /// Null unless the partition is followed.
@@ -63,7 +63,7 @@ final class ReplayState implements Replay {
         /// Whether the segments lack records below the end offset.
         boolean isRewound;
 
-        Entry(PartitionId id) {
+        Entry(RemotePartitionId id) {
             this.id = id;
         }
     }
@@ -74,12 +74,15 @@ final class ReplayState implements Replay {
     }
 
     /// @param segments null if the partition was not followed
-    record SavedPartition(PartitionId id, long firstOffset, @Nullable RemoteSegments segments) {}
+    record SavedPartition(
+            RemotePartitionId id, long firstOffset, @Nullable RemoteSegments segments) {}
 
     /// @param followsNew whether to follow a partition from its first record on
     /// @param onMalformed receives the offset of each record that is skipped, and its defect
     ReplayState(
-            Saved saved, Predicate<PartitionId> followsNew, BiConsumer<Long, String> onMalformed) {
+            Saved saved,
+            Predicate<RemotePartitionId> followsNew,
+            BiConsumer<Long, String> onMalformed) {
         this.followsNew = followsNew;
         this.onMalformed = onMalformed;
         this.position = saved.endOffset();
@@ -119,30 +122,30 @@ final class ReplayState implements Replay {
     }
 
     /// Returns the partitions that have records or are followed.
-    List<PartitionId> partitions() {
+    List<RemotePartitionId> partitions() {
         return List.copyOf(entries.keySet());
     }
 
-    boolean hasRecords(PartitionId partition) {
+    boolean hasRecords(RemotePartitionId partition) {
         Entry entry = entries.get(partition);
         return entry != null && entry.firstOffset != NO_OFFSET;
     }
 
     /// Returns the partitions whose first record has been seen since the last call.
-    List<PartitionId> takeDiscovered() {
-        List<PartitionId> taken = List.copyOf(discovered);
+    List<RemotePartitionId> takeDiscovered() {
+        List<RemotePartitionId> taken = List.copyOf(discovered);
         discovered.clear();
         return taken;
     }
 
     /// Returns the segments of a partition, or null unless it is followed and loaded.
-    @Nullable RemoteSegments segments(PartitionId partition) {
+    @Nullable RemoteSegments segments(RemotePartitionId partition) {
         Entry entry = entries.get(partition);
         return entry == null || loading.contains(entry) ? null : entry.segments;
     }
 
     /// Starts keeping the segments of a partition. They are loaded after the next [#onCaughtUp].
-    void follow(PartitionId partition) {
+    void follow(RemotePartitionId partition) {
         Entry entry = entries.computeIfAbsent(partition, Entry::new);
         if (entry.segments != null) {
             return;
@@ -157,7 +160,7 @@ final class ReplayState implements Replay {
     }
 
     /// Frees the segments of a partition.
-    void unfollow(PartitionId partition) {
+    void unfollow(RemotePartitionId partition) {
         Entry entry = entries.get(partition);
         if (entry == null || entry.segments == null) {
             return;
@@ -238,14 +241,14 @@ final class ReplayState implements Replay {
         }
     }
 
-    private PartitionId intern(PartitionId partition) {
+    private RemotePartitionId intern(RemotePartitionId partition) {
         Entry entry = entries.get(partition);
         return entry == null ? partition : entry.id;
     }
 
     /// Returns the entry to which the record at `offset` applies, or null if the record precedes a
     /// point at which the partition was known to have no segments.
-    private @Nullable Entry entryOf(PartitionId partition, long offset) {
+    private @Nullable Entry entryOf(RemotePartitionId partition, long offset) {
         Entry entry = entries.get(partition);
         if (offset < endOffset) {
             return entry == null || entry.firstOffset == NO_OFFSET || offset < entry.firstOffset
@@ -306,8 +309,8 @@ final class ReplayState implements Replay {
     }
 
     /// Returns the partitions whose [#segments] may have changed since the last call.
-    List<PartitionId> takeChanged() {
-        List<PartitionId> taken = List.copyOf(changed);
+    List<RemotePartitionId> takeChanged() {
+        List<RemotePartitionId> taken = List.copyOf(changed);
         changed.clear();
         return taken;
     }

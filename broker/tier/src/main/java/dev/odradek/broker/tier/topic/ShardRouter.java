@@ -1,7 +1,7 @@
 package dev.odradek.broker.tier.topic;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +18,7 @@ import java.util.function.BinaryOperator;
 @OwnedBy("the catalog's queue")
 final class ShardRouter {
     private final List<MetadataShard> shards;
-    private final Map<PartitionId, MetadataShard> displaced = new HashMap<>();
+    private final Map<RemotePartitionId, MetadataShard> displaced = new HashMap<>();
     private final Set<MetadataShard> unread = new HashSet<>();
     private boolean readsAll;
 
@@ -27,28 +27,28 @@ final class ShardRouter {
     }
 
     /// Returns the shard of a partition, which is provisional unless it [#isLocated].
-    MetadataShard shardOf(PartitionId partition) {
+    MetadataShard shardOf(RemotePartitionId partition) {
         MetadataShard hashed = hashed(partition);
         return hashed.state().hasRecords(partition)
                 ? hashed
                 : displaced.getOrDefault(partition, hashed);
     }
 
-    private MetadataShard hashed(PartitionId partition) {
+    private MetadataShard hashed(RemotePartitionId partition) {
         return shards.get(CatalogRecords.partitionOf(partition, shards.size()));
     }
 
     /// Whether no unread shard can change the result of [#shardOf].
-    boolean isLocated(PartitionId partition) {
+    boolean isLocated(RemotePartitionId partition) {
         return unread.isEmpty() || hashed(partition).state().hasRecords(partition);
     }
 
-    boolean isDisplaced(PartitionId partition) {
+    boolean isDisplaced(RemotePartitionId partition) {
         return displaced.containsKey(partition);
     }
 
     /// Returns the shard for which the calls of a partition wait.
-    MetadataShard awaitedBy(PartitionId partition) {
+    MetadataShard awaitedBy(RemotePartitionId partition) {
         return isLocated(partition)
                 ? shardOf(partition)
                 : shards.stream().filter(unread::contains).findFirst().orElseThrow();
@@ -67,7 +67,7 @@ final class ShardRouter {
     /// partition may have changed or become known.
     boolean onProgress(MetadataShard shard) {
         boolean hasChanged = false;
-        for (PartitionId partition : shard.state().takeDiscovered()) {
+        for (RemotePartitionId partition : shard.state().takeDiscovered()) {
             if (!hashed(partition).equals(shard)) {
                 // All brokers must choose the same shard, in whatever order they read them.
                 displaced.merge(

@@ -16,7 +16,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.StoreException;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.metadata.ClusterImage;
@@ -87,7 +87,9 @@ public final class TopicCatalog implements SegmentCatalog {
     ///
     /// @param start begins the work on a shard that follows the partition
     private record Call(
-            PartitionId partition, CompletableFuture<?> result, Consumer<MetadataShard> start) {}
+            RemotePartitionId partition,
+            CompletableFuture<?> result,
+            Consumer<MetadataShard> start) {}
 
     /// Creates the catalog of a broker, and starts reading its snapshot. Must be called before the
     /// node starts.
@@ -211,7 +213,7 @@ public final class TopicCatalog implements SegmentCatalog {
     }
 
     @Override
-    public void start(Consumer<PartitionId> onChange) {
+    public void start(Consumer<RemotePartitionId> onChange) {
         queue.tryExecute(() -> {
             state.onChange(onChange);
             context.brokers()
@@ -223,41 +225,41 @@ public final class TopicCatalog implements SegmentCatalog {
     }
 
     @Override
-    public void assign(Set<PartitionId> leaders, Set<PartitionId> followers) {
+    public void assign(Set<RemotePartitionId> leaders, Set<RemotePartitionId> followers) {
         forEach(Stream.concat(leaders.stream(), followers.stream()), state::assign);
     }
 
     @Override
-    public void release(Set<PartitionId> partitions) {
+    public void release(Set<RemotePartitionId> partitions) {
         forEach(partitions.stream(), state::release);
     }
 
     /// Applies `action` on the queue, in an order that does not depend on the caller's collection.
-    private void forEach(Stream<PartitionId> partitions, Consumer<PartitionId> action) {
-        List<PartitionId> sorted =
+    private void forEach(Stream<RemotePartitionId> partitions, Consumer<RemotePartitionId> action) {
+        List<RemotePartitionId> sorted =
                 partitions
                         .sorted(
-                                Comparator.comparing(PartitionId::topicId)
-                                        .thenComparingInt(PartitionId::partition))
+                                Comparator.comparing(RemotePartitionId::topicId)
+                                        .thenComparingInt(RemotePartitionId::partition))
                         .toList();
         queue.tryExecute(() -> sorted.forEach(action));
     }
 
     @Override
-    public @Nullable RemoteSegments segments(PartitionId partition) {
+    public @Nullable RemoteSegments segments(RemotePartitionId partition) {
         return state.segments(partition);
     }
 
     /// Returns a live view of only those partitions that have segments and whose topic this broker
     /// does not know.
     @Override
-    public Set<PartitionId> custody() {
+    public Set<RemotePartitionId> custody() {
         return state.custody();
     }
 
     /// Also works for a partition that is not assigned.
     @Override
-    public CompletableFuture<RemoteSegments> latest(PartitionId partition) {
+    public CompletableFuture<RemoteSegments> latest(RemotePartitionId partition) {
         var result = new CompletableFuture<RemoteSegments>();
         submit(
                 new Call(
@@ -289,7 +291,7 @@ public final class TopicCatalog implements SegmentCatalog {
     @Override
     public CompletableFuture<Void> record(RemoteSegment segment) {
         var change =
-                new MetadataWriter.Change(
+                new CatalogWriter.Change(
                         segment, CatalogRecords.encode(segment), new CompletableFuture<>());
         submit(new Call(segment.partition(), change.done(), shard -> shard.writer().write(change)));
         return change.done();
@@ -346,7 +348,7 @@ public final class TopicCatalog implements SegmentCatalog {
         }
     }
 
-    private String problem(PartitionId partition) {
+    private String problem(RemotePartitionId partition) {
         if (state.isOpen()) {
             return state.problem(partition);
         }

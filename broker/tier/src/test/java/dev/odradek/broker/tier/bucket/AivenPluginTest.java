@@ -8,7 +8,7 @@ import dev.odradek.broker.tier.store.Ownership;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.wire.codec.Uuid;
 import io.netty.buffer.Unpooled;
@@ -241,7 +241,7 @@ class AivenPluginTest {
     }
 
     private static RemoteLogSegmentMetadata toKafka(RemoteSegment segment) {
-        PartitionId partition = segment.partition();
+        RemotePartitionId partition = segment.partition();
         return new RemoteLogSegmentMetadata(
                 new RemoteLogSegmentId(
                         new TopicIdPartition(

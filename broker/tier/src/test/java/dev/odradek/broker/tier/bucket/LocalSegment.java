@@ -10,7 +10,7 @@ import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentSource;
 import dev.odradek.log.remote.SegmentState;
@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 record LocalSegment(
         RemoteSegment segment, byte[] bytes, Map<IndexType, byte[]> indexes, DiskFile records)
         implements SegmentSource, AutoCloseable {
-    static final PartitionId PARTITION =
-            new PartitionId(
+    static final RemotePartitionId PARTITION =
+            new RemotePartitionId(
                     Uuid.parse("-Z6vvmajTWKDBUTV6SQAtQ"), new TopicPartition("orders-1.x", 42));
 
     /// Creates a segment that is half compressible, with an empty time index. It has a transaction

@@ -41,7 +41,7 @@ import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectorySettings;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.metadata.ClusterImage;
@@ -84,7 +84,8 @@ import org.jspecify.annotations.Nullable;
 final class CopyFixture {
     static final String TOPIC = "orders";
     static final Uuid TOPIC_ID = new Uuid(11, 12);
-    static final PartitionId ID = new PartitionId(TOPIC_ID, new TopicPartition(TOPIC, 0));
+    static final RemotePartitionId ID =
+            new RemotePartitionId(TOPIC_ID, new TopicPartition(TOPIC, 0));
     static final int SEGMENT_BYTES = records(0).readableBytes();
     static final Path DATA = Path.of("/data");
     static final long SETTLE_MS = 10_000;
@@ -204,7 +205,7 @@ final class CopyFixture {
         return fixture;
     }
 
-    void start(PartitionId... loadedLogs) {
+    void start(RemotePartitionId... loadedLogs) {
         manager.start(List.of(loadedLogs));
         tasks.runDue();
     }

@@ -7,7 +7,7 @@ import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.tier.lookup.SearchSchedule;
 import dev.odradek.broker.tier.store.SegmentStore;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.sim.planted.PlantedBug;
 import dev.odradek.sim.planted.PlantedBugSuite;
 import dev.odradek.sim.planted.Simulation;
@@ -63,7 +63,7 @@ class PlantedCatalogLossBugsTest extends PlantedBugSuite {
     }
 
     /// Replaces [SegmentStore#copiesBefore].
-    public static Set<Uuid> noCopies(SegmentStore store, PartitionId partition, long offset) {
+    public static Set<Uuid> noCopies(SegmentStore store, RemotePartitionId partition, long offset) {
         return Set.of();
     }
 }

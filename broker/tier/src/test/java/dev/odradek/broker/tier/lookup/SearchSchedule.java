@@ -4,7 +4,7 @@ import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.OffsetSearch;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.OffsetForTime;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.sim.NamedInvariant;
@@ -83,7 +83,7 @@ public final class SearchSchedule {
             segments = segments.with(segment);
         }
         tier.catalog.replace(
-                new PartitionId(tier.log.topicId(), tier.log.topicPartition()), segments);
+                new RemotePartitionId(tier.log.topicId(), tier.log.topicPartition()), segments);
         isCatalogComplete = listed.size() == copies.size();
     }
 

@@ -3,7 +3,7 @@ package dev.odradek.broker.tier.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.wire.ErrorCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that consumers never skip a gap between remote segments.
 class MetadataGapTest extends TieredBrokerFixture {
-    private static final PartitionId PARTITION = TieredBroker.id(0);
+    private static final RemotePartitionId PARTITION = TieredBroker.id(0);
 
     /// @param compacted the number of offsets without a record at the end of the first segment
     @ParameterizedTest

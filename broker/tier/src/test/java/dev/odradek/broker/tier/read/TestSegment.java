@@ -3,7 +3,7 @@ package dev.odradek.broker.tier.read;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.codec.Uuid;
@@ -167,7 +167,7 @@ final class TestSegment {
         return indexes;
     }
 
-    RemoteSegment metadata(PartitionId partition, Uuid id) {
+    RemoteSegment metadata(RemotePartitionId partition, Uuid id) {
         return new RemoteSegment(
                 partition,
                 id,

@@ -29,7 +29,7 @@ import dev.odradek.broker.tier.store.StoreHealth.Operation;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
@@ -117,8 +117,8 @@ final class TieredBroker implements AutoCloseable {
         config = BrokerConfig.of(properties);
     }
 
-    static PartitionId id(int index) {
-        return new PartitionId(TestLogs.TOPIC_ID, new TopicPartition(TestLogs.TOPIC, index));
+    static RemotePartitionId id(int index) {
+        return new RemotePartitionId(TestLogs.TOPIC_ID, new TopicPartition(TestLogs.TOPIC, index));
     }
 
     /// Creates a partition whose local log starts after the last of the segments.

@@ -8,7 +8,7 @@ import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionPlanTest {
-    private static final PartitionId PARTITION =
-            new PartitionId(new Uuid(1, 2), new TopicPartition("orders", 0));
+    private static final RemotePartitionId PARTITION =
+            new RemotePartitionId(new Uuid(1, 2), new TopicPartition("orders", 0));
 
     private final List<RemoteSegment> copies = new ArrayList<>();
     private final Map<RemoteSegment, LeaderEpochs> storedEpochs = new HashMap<>();

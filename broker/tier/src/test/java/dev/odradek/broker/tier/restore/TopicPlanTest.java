@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.producer.ProducerSnapshot;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -39,7 +39,7 @@ class TopicPlanTest {
     void ignoresProducerIdsOfCopiedBatches() {
         var partition =
                 new PartitionPlan(
-                        new PartitionId(ID, new TopicPartition("t", 0)),
+                        new RemotePartitionId(ID, new TopicPartition("t", 0)),
                         null,
                         List.of(),
                         List.of(),

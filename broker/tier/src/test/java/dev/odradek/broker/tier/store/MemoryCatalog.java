@@ -1,6 +1,6 @@
 package dev.odradek.broker.tier.store;
 
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// A [SegmentCatalog] in memory. Every partition is loaded, whether or not it is assigned, unless
 /// the test calls [#unload].
 public final class MemoryCatalog implements SegmentCatalog {
-    private final Map<PartitionId, RemoteSegments> partitions = new LinkedHashMap<>();
-    private final Map<PartitionId, CompletableFuture<Void>> loading = new LinkedHashMap<>();
-    private final Map<PartitionId, RemoteSegments> lagging = new LinkedHashMap<>();
-    private final Set<PartitionId> assigned = new LinkedHashSet<>();
-    private volatile Consumer<PartitionId> onChange = _ -> {};
+    private final Map<RemotePartitionId, RemoteSegments> partitions = new LinkedHashMap<>();
+    private final Map<RemotePartitionId, CompletableFuture<Void>> loading = new LinkedHashMap<>();
+    private final Map<RemotePartitionId, RemoteSegments> lagging = new LinkedHashMap<>();
+    private final Set<RemotePartitionId> assigned = new LinkedHashSet<>();
+    private volatile Consumer<RemotePartitionId> onChange = _ -> {};
     private volatile Function<RemoteSegment, CompletableFuture<Void>> gate =
             _ -> CompletableFuture.completedFuture(null);
     private volatile boolean hasCustody;
@@ -43,12 +43,12 @@ public final class MemoryCatalog implements SegmentCatalog {
     }
 
     /// Returns the segments of a partition, even if it is not loaded.
-    public synchronized RemoteSegments all(PartitionId partition) {
+    public synchronized RemoteSegments all(RemotePartitionId partition) {
         return partitions.getOrDefault(partition, RemoteSegments.EMPTY);
     }
 
     /// Replaces all that is known of a partition, as the loss or the repair of the metadata does.
-    public void replace(PartitionId partition, RemoteSegments segments) {
+    public void replace(RemotePartitionId partition, RemoteSegments segments) {
         synchronized (this) {
             partitions.put(partition, segments);
         }
@@ -56,17 +56,17 @@ public final class MemoryCatalog implements SegmentCatalog {
     }
 
     /// Makes a partition appear as not loaded until [#load].
-    public synchronized void unload(PartitionId partition) {
+    public synchronized void unload(RemotePartitionId partition) {
         loading.putIfAbsent(partition, new CompletableFuture<>());
     }
 
     /// Makes [#segments] return the current segments from now on, even while the partition is not
     /// loaded. Only [#latest] shows later changes.
-    public synchronized void lag(PartitionId partition) {
+    public synchronized void lag(RemotePartitionId partition) {
         lagging.put(partition, all(partition));
     }
 
-    public void load(PartitionId partition) {
+    public void load(RemotePartitionId partition) {
         CompletableFuture<Void> waiting;
         synchronized (this) {
             waiting = loading.remove(partition);
@@ -88,34 +88,35 @@ public final class MemoryCatalog implements SegmentCatalog {
         custody().forEach(onChange);
     }
 
-    public synchronized List<PartitionId> assigned() {
+    public synchronized List<RemotePartitionId> assigned() {
         return List.copyOf(assigned);
     }
 
     @Override
-    public void start(Consumer<PartitionId> listener) {
+    public void start(Consumer<RemotePartitionId> listener) {
         onChange = listener;
     }
 
     @Override
-    public synchronized void assign(Set<PartitionId> leaders, Set<PartitionId> followers) {
+    public synchronized void assign(
+            Set<RemotePartitionId> leaders, Set<RemotePartitionId> followers) {
         assigned.addAll(leaders);
         assigned.addAll(followers);
     }
 
     @Override
-    public synchronized void release(Set<PartitionId> released) {
+    public synchronized void release(Set<RemotePartitionId> released) {
         assigned.removeAll(released);
     }
 
     @Override
-    public synchronized @Nullable RemoteSegments segments(PartitionId partition) {
+    public synchronized @Nullable RemoteSegments segments(RemotePartitionId partition) {
         return lagging.getOrDefault(
                 partition, loading.containsKey(partition) ? null : all(partition));
     }
 
     @Override
-    public synchronized CompletableFuture<RemoteSegments> latest(PartitionId partition) {
+    public synchronized CompletableFuture<RemoteSegments> latest(RemotePartitionId partition) {
         return loading.getOrDefault(partition, CompletableFuture.completedFuture(null))
                 .thenApply(_ -> all(partition));
     }
@@ -133,7 +134,7 @@ public final class MemoryCatalog implements SegmentCatalog {
     }
 
     @Override
-    public synchronized Set<PartitionId> custody() {
+    public synchronized Set<RemotePartitionId> custody() {
         return hasCustody ? new LinkedHashSet<>(partitions.keySet()) : Set.of();
     }
 

@@ -4,7 +4,7 @@ import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentSource;
 import dev.odradek.wire.codec.Uuid;
@@ -172,7 +172,7 @@ public final class MemoryStore implements SegmentStore {
     }
 
     @Override
-    public @Nullable Set<Uuid> copiesBefore(PartitionId partition, long offset)
+    public @Nullable Set<Uuid> copiesBefore(RemotePartitionId partition, long offset)
             throws StoreException {
         if (!isListable) {
             return null;

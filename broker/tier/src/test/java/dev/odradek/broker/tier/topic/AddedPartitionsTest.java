@@ -2,7 +2,7 @@ package dev.odradek.broker.tier.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class AddedPartitionsTest extends CatalogFixture {
     private static final int GROWN = 97;
 
-    private final PartitionId orders = topic.createTopic("orders");
+    private final RemotePartitionId orders = topic.createTopic("orders");
 
     @BeforeEach
     void create() {

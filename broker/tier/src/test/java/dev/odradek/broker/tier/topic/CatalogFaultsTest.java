@@ -7,7 +7,7 @@ import static dev.odradek.log.remote.SegmentState.DELETE_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.tier.topic.FakeMetadataTopic.Fault;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.sim.Seeds;
 import java.util.ArrayList;
@@ -40,16 +40,16 @@ class CatalogFaultsTest extends CatalogFixture {
                         random.nextInt(4) == 0
                                 ? Fault.values()[random.nextInt(Fault.values().length)]
                                 : Fault.NONE;
-        PartitionId[] partitions =
+        RemotePartitionId[] partitions =
                 IntStream.range(0, 6)
                         .mapToObj(i -> topic.createTopic("t" + i))
-                        .toArray(PartitionId[]::new);
+                        .toArray(RemotePartitionId[]::new);
         TopicCatalog writer = start(1, partitions);
         TopicCatalog reader = start(2);
         var live = new ArrayList<RemoteSegment>();
         var writes = new ArrayList<CompletableFuture<Void>>();
         for (int step = 0; step < 300; step++) {
-            PartitionId partition = partitions[random.nextInt(partitions.length)];
+            RemotePartitionId partition = partitions[random.nextInt(partitions.length)];
             switch (random.nextInt(12)) {
                 case 0 -> topic.elect(random.nextInt(3));
                 case 1 -> reader.assign(Set.of(), Set.of(partition));
@@ -75,7 +75,7 @@ class CatalogFaultsTest extends CatalogFixture {
         reader.assign(Set.of(partitions), Set.of());
         tasks.runForMs(30_000);
 
-        for (PartitionId partition : partitions) {
+        for (RemotePartitionId partition : partitions) {
             List<RemoteSegment> expected =
                     live.stream().filter(each -> each.partition().equals(partition)).toList();
             assertThat(segments(writer, partition)).containsExactlyInAnyOrderElementsOf(expected);

@@ -6,7 +6,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.epoch.EpochEntry;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.sim.MetadataOrder;
@@ -36,7 +36,7 @@ abstract class CatalogFixture {
     final SimTasks tasks = new SimTasks(clock, new Random(1));
     final FakeMetadataTopic topic = new FakeMetadataTopic(tasks.queue("brokers", 1));
     final SimDisk disk = new SimDisk(new Random(1), clock, MetadataOrder.JOURNALLED);
-    final List<PartitionId> changes = new ArrayList<>();
+    final List<RemotePartitionId> changes = new ArrayList<>();
     int configuredPartitions = FakeMetadataTopic.PARTITIONS;
     private long nextSegment;
 
@@ -47,7 +47,7 @@ abstract class CatalogFixture {
     }
 
     /// Starts the catalog of a broker. All catalogs with the same ID share a snapshot file.
-    TopicCatalog start(int brokerId, PartitionId... assigned) {
+    TopicCatalog start(int brokerId, RemotePartitionId... assigned) {
         Path directory = DIRECTORY.resolve(Integer.toString(brokerId));
         try {
             disk.mount().createDirectories(directory);
@@ -73,7 +73,7 @@ abstract class CatalogFixture {
     }
 
     /// Returns a new segment of ten offsets whose copy has started.
-    RemoteSegment segment(PartitionId partition) {
+    RemoteSegment segment(RemotePartitionId partition) {
         long startOffset = 10 * nextSegment;
         return new RemoteSegment(
                 partition,
@@ -95,7 +95,7 @@ abstract class CatalogFixture {
     }
 
     /// Appends the records of a complete copy as another broker would, and returns the segment.
-    RemoteSegment copied(PartitionId partition) {
+    RemoteSegment copied(RemotePartitionId partition) {
         RemoteSegment started = segment(partition);
         RemoteSegment finished = in(SegmentState.COPY_FINISHED, started);
         topic.append(started, finished);
@@ -103,9 +103,9 @@ abstract class CatalogFixture {
     }
 
     /// Creates a topic whose records are in the same partition of the metadata topic as `other`'s.
-    PartitionId neighborOf(PartitionId other) {
+    RemotePartitionId neighborOf(RemotePartitionId other) {
         while (true) {
-            PartitionId partition = topic.createTopic("neighbor-" + ++nextSegment);
+            RemotePartitionId partition = topic.createTopic("neighbor-" + ++nextSegment);
             if (CatalogRecords.partitionOf(partition, FakeMetadataTopic.PARTITIONS)
                     == CatalogRecords.partitionOf(other, FakeMetadataTopic.PARTITIONS)) {
                 return partition;
@@ -127,12 +127,12 @@ abstract class CatalogFixture {
         return (StoreException) future.exceptionNow();
     }
 
-    Collection<RemoteSegment> awaitLoaded(TopicCatalog catalog, PartitionId partition) {
+    Collection<RemoteSegment> awaitLoaded(TopicCatalog catalog, RemotePartitionId partition) {
         await(() -> catalog.segments(partition) != null);
         return segments(catalog, partition);
     }
 
-    static Collection<RemoteSegment> segments(TopicCatalog catalog, PartitionId partition) {
+    static Collection<RemoteSegment> segments(TopicCatalog catalog, RemotePartitionId partition) {
         return Objects.requireNonNull(catalog.segments(partition)).all();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.CustomMetadata;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.TopicPartition;
@@ -45,7 +45,7 @@ class CatalogRecordsTest {
 
     private RemoteSegment segment(SegmentState state) {
         var partition =
-                new PartitionId(
+                new RemotePartitionId(
                         uuid(),
                         new TopicPartition("topic-" + random.nextInt(), random.nextInt(10_000)));
         long start = random.nextLong(1L << 50);
@@ -75,7 +75,7 @@ class CatalogRecordsTest {
                 id.mostSignificantBits(), id.leastSignificantBits());
     }
 
-    private static TopicIdPartition toKafka(PartitionId partition) {
+    private static TopicIdPartition toKafka(RemotePartitionId partition) {
         return new TopicIdPartition(
                 toKafka(partition.topicId()), partition.partition(), partition.topic());
     }
@@ -126,7 +126,7 @@ class CatalogRecordsTest {
     @ParameterizedTest
     @EnumSource
     void deletesAPartitionOnlyWhenItsDeletionHasFinished(RemotePartitionDeleteState state) {
-        PartitionId partition = segment(SegmentState.COPY_STARTED).partition();
+        RemotePartitionId partition = segment(SegmentState.COPY_STARTED).partition();
 
         CatalogRecord record =
                 decode(
@@ -163,7 +163,7 @@ class CatalogRecordsTest {
     @Test
     void choosesKafkasPartition() {
         for (int i = 0; i < 2_000; i++) {
-            PartitionId partition = segment(SegmentState.COPY_STARTED).partition();
+            RemotePartitionId partition = segment(SegmentState.COPY_STARTED).partition();
             int count = random.nextInt(1, 100);
 
             assertThat(CatalogRecords.partitionOf(partition, count))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.log.remote.CustomMetadata;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class CatalogSnapshotTest extends CatalogFixture {
     private static final Path FILE = DIRECTORY.resolve("1").resolve(SnapshotFile.NAME);
 
-    private final PartitionId orders = topic.createTopic("orders");
+    private final RemotePartitionId orders = topic.createTopic("orders");
     private final List<RemoteSegment> expected = new ArrayList<>();
 
     @BeforeEach
@@ -51,7 +51,7 @@ class CatalogSnapshotTest extends CatalogFixture {
 
     @Test
     void findsOlderRecordsOfAPartitionThatTheSnapshotLacks() {
-        PartitionId moved = neighborOf(orders);
+        RemotePartitionId moved = neighborOf(orders);
         RemoteSegment other = copied(moved);
         runAndStop();
 
@@ -68,7 +68,7 @@ class CatalogSnapshotTest extends CatalogFixture {
             topic.append(segment.withState(SegmentState.DELETE_FINISHED, 2, 0));
         }
         runAndStop();
-        PartitionId unknown = neighborOf(orders);
+        RemotePartitionId unknown = neighborOf(orders);
 
         TopicCatalog catalog = start(1, orders, unknown);
 

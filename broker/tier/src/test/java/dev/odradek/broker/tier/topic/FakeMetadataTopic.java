@@ -3,7 +3,7 @@ package dev.odradek.broker.tier.topic;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.client.topic.Brokers;
 import dev.odradek.broker.client.topic.Brokers.Lane;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
@@ -121,7 +121,7 @@ final class FakeMetadataTopic {
     }
 
     /// Creates a topic with one partition.
-    PartitionId createTopic(String name) {
+    RemotePartitionId createTopic(String name) {
         var id = new Uuid(7, ++nextId);
         publish(
                 List.of(
@@ -131,7 +131,7 @@ final class FakeMetadataTopic {
                                 .partitionId(0)
                                 .replicas(List.of(0))
                                 .isr(List.of(0))));
-        return new PartitionId(id, new TopicPartition(name, 0));
+        return new RemotePartitionId(id, new TopicPartition(name, 0));
     }
 
     void deleteTopic(Uuid id) {
@@ -191,12 +191,12 @@ final class FakeMetadataTopic {
         publish(records);
     }
 
-    private Log logOf(PartitionId partition) {
+    private Log logOf(RemotePartitionId partition) {
         return logs.get(CatalogRecords.partitionOf(partition, PARTITIONS));
     }
 
     /// Elects a leader that lacks the last batches of the log that holds `partition`.
-    void electUncleanly(PartitionId partition, int lostBatches) {
+    void electUncleanly(RemotePartitionId partition, int lostBatches) {
         for (int i = 0; i < lostBatches; i++) {
             logOf(partition).batches.removeLast();
         }
@@ -204,7 +204,7 @@ final class FakeMetadataTopic {
     }
 
     /// Deletes the records below an offset of the log that holds `partition`.
-    void expire(PartitionId partition, long offset) {
+    void expire(RemotePartitionId partition, long offset) {
         logOf(partition).startOffset = offset;
     }
 
@@ -215,14 +215,14 @@ final class FakeMetadataTopic {
         }
     }
 
-    void append(PartitionId partition, byte[] value) {
+    void append(RemotePartitionId partition, byte[] value) {
         Log log = logOf(partition);
         log.batches.add(new Batch(log.endOffset(), log.epoch, -1, -1, -1, List.of(value)));
         wake();
     }
 
     /// Returns the values of the log that holds `partition`.
-    List<byte[]> values(PartitionId partition) {
+    List<byte[]> values(RemotePartitionId partition) {
         return logOf(partition).batches.stream().flatMap(batch -> batch.values().stream()).toList();
     }
 

@@ -10,7 +10,7 @@ import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.topic.FakeMetadataTopic.Fault;
 import dev.odradek.log.remote.CustomMetadata;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicCatalogTest extends CatalogFixture {
-    private final PartitionId orders = topic.createTopic("orders");
+    private final RemotePartitionId orders = topic.createTopic("orders");
 
     @Test
     void recordsTheLifeOfASegmentForAllReplicas() {
@@ -81,7 +81,7 @@ class TopicCatalogTest extends CatalogFixture {
     @Test
     void findsOlderRecordsOfAPartitionThatIsAssignedLater() {
         topic.create();
-        PartitionId moved = neighborOf(orders);
+        RemotePartitionId moved = neighborOf(orders);
         var own = new ArrayList<RemoteSegment>();
         var others = new ArrayList<RemoteSegment>();
         for (int i = 0; i < 20; i++) {
@@ -107,7 +107,7 @@ class TopicCatalogTest extends CatalogFixture {
         TopicCatalog catalog = start(1, orders);
         awaitLoaded(catalog, orders);
         long fetched = topic.fetchedRecords;
-        PartitionId created = neighborOf(orders);
+        RemotePartitionId created = neighborOf(orders);
 
         catalog.assign(Set.of(created), Set.of());
 
@@ -279,7 +279,7 @@ class TopicCatalogTest extends CatalogFixture {
     @Test
     void keepsLoadedSegmentsWhenARewindFindsRecordsExpired() {
         topic.create();
-        PartitionId moved = neighborOf(orders);
+        RemotePartitionId moved = neighborOf(orders);
         copied(moved);
         RemoteSegment own = copied(orders);
         RemoteSegment retained = copied(moved);

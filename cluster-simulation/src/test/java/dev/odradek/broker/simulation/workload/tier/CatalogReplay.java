@@ -11,7 +11,7 @@ import dev.odradek.broker.tier.topic.CatalogRecord;
 import dev.odradek.broker.tier.topic.CatalogRecords;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEntry;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -29,7 +29,7 @@ import java.util.stream.LongStream;
 final class CatalogReplay {
     private static final int RECORD_BYTES_MAX = 64 * 1024;
 
-    private final Map<PartitionId, RemoteSegments> partitions = new LinkedHashMap<>();
+    private final Map<RemotePartitionId, RemoteSegments> partitions = new LinkedHashMap<>();
     private final List<Deletion> deletions = new ArrayList<>();
     private final RecordCursor cursor = new RecordCursor(RECORD_BYTES_MAX);
 
@@ -92,7 +92,7 @@ final class CatalogReplay {
                 .orElse(-1);
     }
 
-    private RemoteSegments segmentsOf(PartitionId partition) {
+    private RemoteSegments segmentsOf(RemotePartitionId partition) {
         return partitions.getOrDefault(partition, RemoteSegments.EMPTY);
     }
 

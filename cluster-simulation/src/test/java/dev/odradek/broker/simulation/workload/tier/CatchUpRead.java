@@ -11,7 +11,7 @@ import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.broker.simulation.node.ReplicaFiles;
 import dev.odradek.broker.simulation.workload.tier.CommittedLog.Status;
 import dev.odradek.broker.simulation.workload.tier.TierLedger.Replica;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimProcess;
@@ -165,7 +165,7 @@ public final class CatchUpRead {
     }
 
     /// Returns the part of a fetch request for one partition.
-    static FetchRequest.FetchTopic topic(PartitionId id, long offset, int bytesMax) {
+    static FetchRequest.FetchTopic topic(RemotePartitionId id, long offset, int bytesMax) {
         var partition =
                 new FetchRequest.FetchPartition()
                         .partition(id.partition())
@@ -178,7 +178,7 @@ public final class CatchUpRead {
     }
 
     /// Returns the part of a fetch response for one partition, or null if it has none.
-    static @Nullable PartitionData find(FetchResponse response, PartitionId id) {
+    static @Nullable PartitionData find(FetchResponse response, RemotePartitionId id) {
         return response.responses().stream()
                 .filter(topic -> topic.topicId().equals(id.topicId()))
                 .flatMap(topic -> topic.partitions().stream())

@@ -7,7 +7,7 @@ import dev.odradek.broker.simulation.node.StoredSegments;
 import dev.odradek.broker.simulation.workload.tier.TierLedger.Replica;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.TieringConfig;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.log.remote.TierCoverage;
@@ -52,7 +52,7 @@ public final class HealedTier {
         ledger.noteDeletedTopics();
         catalog.deletions().forEach(this::checkDecided);
         checkListed(catalog);
-        Map<PartitionId, Replica> leaders = new HashMap<>();
+        Map<RemotePartitionId, Replica> leaders = new HashMap<>();
         for (Replica replica : ledger.replicas()) {
             checkTiers(replica);
             TierCoverage.Gap gap = catalog.coverageOf(replica).firstGap();

@@ -15,7 +15,7 @@ import dev.odradek.broker.simulation.node.StoredBatch;
 import dev.odradek.broker.simulation.node.StoredSegments;
 import dev.odradek.broker.simulation.node.Timeline;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -61,7 +61,7 @@ final class LateTopic {
         cluster.timeline.await(() -> leader().isPresent(), NAME + " has a leader");
         ClusterNode node = leader().orElseThrow();
         Partition replica = replicaOn(node).orElseThrow();
-        var id = new PartitionId(replica.topicId(), NAME);
+        var id = new RemotePartitionId(replica.topicId(), NAME);
         var batch = new ClientBatch(null, -1, (short) -1, -1, 0, 1);
         repeatUntil(
                 () -> replica.log().highWatermark() > 0,
@@ -82,7 +82,7 @@ final class LateTopic {
         rollBack(random.nextBoolean() ? withoutTopic : withoutTiering, id);
     }
 
-    private void tierWithDamage(ClusterNode leader, PartitionLog log, PartitionId id) {
+    private void tierWithDamage(ClusterNode leader, PartitionLog log, RemotePartitionId id) {
         SimDisk disk = leader.machine.disk();
         StoredBatch batch = StoredBatch.between(disk, log.directory(), 0, 1).getFirst();
         long bit = random.nextInt(Byte.SIZE * BatchLayout.HEADER_BYTES, Byte.SIZE * batch.end());
@@ -115,7 +115,7 @@ final class LateTopic {
                 () -> log.config().tiering().enabled(), () -> admin.alter(NAME.topic(), TIERED));
     }
 
-    private void rollBack(MetadataBackup backup, PartitionId id) {
+    private void rollBack(MetadataBackup backup, RemotePartitionId id) {
         cluster.note("restoring older metadata");
         cluster.events.count(TierEvent.METADATA_ROLLED_BACK);
         cluster.timeline.endInspections();

@@ -7,7 +7,7 @@ import dev.odradek.broker.simulation.client.ClusterClient;
 import dev.odradek.broker.simulation.invariant.History;
 import dev.odradek.broker.simulation.workload.slow.LatencyProbe;
 import dev.odradek.broker.simulation.workload.slow.PartitionHealth;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import java.util.SplittableRandom;
@@ -67,7 +67,7 @@ final class LocalTrafficProbe extends LatencyProbe {
     }
 
     private void fetch() {
-        var id = new PartitionId(target.topicId(), target.partition());
+        var id = new RemotePartitionId(target.topicId(), target.partition());
         var request = new FetchRequest().maxWaitMs(WAIT_MS).minBytes(1).maxBytes(FETCH_BYTES);
         ledger.replicas().stream()
                 .filter(each ->

@@ -3,7 +3,7 @@ package dev.odradek.broker.simulation.workload.tier;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.StoredSegments;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
@@ -19,7 +19,7 @@ public final class ObservedPartition {
     // A batch of one record, or a marker.
     private static final int BYTES_PER_OFFSET_MAX = 80;
 
-    final PartitionId id;
+    final RemotePartitionId id;
     final LogBranches branches = new LogBranches();
     // After a loss, outdated until settleOn is called.
     CommittedLog committed = new CommittedLog();
@@ -38,7 +38,7 @@ public final class ObservedPartition {
     private int losses;
     private boolean isUnsettled;
 
-    ObservedPartition(PartitionId id, TierPlan plan, StoredSegments stored) {
+    ObservedPartition(RemotePartitionId id, TierPlan plan, StoredSegments stored) {
         this.id = id;
         this.plan = plan;
         this.stored = stored;

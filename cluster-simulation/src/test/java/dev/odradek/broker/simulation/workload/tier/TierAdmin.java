@@ -10,7 +10,7 @@ import dev.odradek.broker.simulation.invariant.History;
 import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.broker.simulation.workload.tier.TierLedger.Replica;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.log.remote.TierCoverage;
 import dev.odradek.sim.Exemption;
@@ -177,7 +177,7 @@ final class TierAdmin {
     }
 
     private void run(Operation operation, Replica replica) {
-        PartitionId id = replica.partition().id;
+        RemotePartitionId id = replica.partition().id;
         cluster.note("admin: " + operation + " " + replica);
         switch (operation) {
             case REASSIGN -> admin.reassign(id.topic(), id.partition());

@@ -12,7 +12,7 @@ import dev.odradek.broker.simulation.node.ClusterState;
 import dev.odradek.broker.simulation.node.ReplicaFiles;
 import dev.odradek.broker.simulation.node.StoredSegments;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.SimClock;
@@ -39,7 +39,7 @@ final class TierLedger {
     private final TierPlan plan;
     private final StoredSegments stored;
     private final EventCounts events;
-    private final Map<PartitionId, ObservedPartition> partitions = new LinkedHashMap<>();
+    private final Map<RemotePartitionId, ObservedPartition> partitions = new LinkedHashMap<>();
     private final Map<Partition, Observation> replicas = new IdentityHashMap<>();
     private final Map<ObservedPartition, PartitionDurability> durabilities =
             new IdentityHashMap<>();
@@ -192,7 +192,7 @@ final class TierLedger {
             if (ClusterPlan.TOPICS.contains(topic) || topic.equals(TierAdmin.RECREATED_TOPIC)) {
                 ObservedPartition partition =
                         partitions.computeIfAbsent(
-                                new PartitionId(local.topicId(), local.topicPartition()),
+                                new RemotePartitionId(local.topicId(), local.topicPartition()),
                                 id -> new ObservedPartition(id, plan, stored));
                 durabilities.put(partition, durability.of(local));
                 seen.replica = new Replica(node, local, partition);

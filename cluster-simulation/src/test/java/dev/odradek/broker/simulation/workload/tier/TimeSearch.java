@@ -6,7 +6,7 @@ import dev.odradek.broker.simulation.cluster.EventCounts;
 import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.broker.simulation.workload.tier.TierLedger.Replica;
 import dev.odradek.log.OffsetForTime;
-import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
@@ -42,7 +42,7 @@ public final class TimeSearch {
     }
 
     void run(ClusterClient client, Runnable onEnd) {
-        PartitionId id = leader.partition().id;
+        RemotePartitionId id = leader.partition().id;
         var partition =
                 new ListOffsetsRequest.ListOffsetsPartition()
                         .partitionIndex(id.partition())

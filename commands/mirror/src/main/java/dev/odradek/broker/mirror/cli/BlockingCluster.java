@@ -2,10 +2,10 @@ package dev.odradek.broker.mirror.cli;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.node.NodeReportTag;
 import dev.odradek.wire.Api;
@@ -47,7 +47,7 @@ record BlockingCluster(RemoteCluster remote, Path file) {
 
     /// Connects to the cluster and returns its metadata. A failure of this first request is usually
     /// due to the client properties, so the error refers to them.
-    ClusterView connect() {
+    RemoteMetadata connect() {
         for (int attempt = 1; ; attempt++) {
             try {
                 return call(RemoteCluster::refresh);

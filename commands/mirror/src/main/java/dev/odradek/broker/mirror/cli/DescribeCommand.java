@@ -4,10 +4,10 @@ import static dev.odradek.broker.mirror.cli.Output.orUnknown;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.MirrorException;
-import dev.odradek.broker.mirror.groups.GroupOffsets;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
+import dev.odradek.broker.mirror.groups.RemoteGroups;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.TopicPartition;
@@ -35,7 +35,7 @@ final class DescribeCommand {
     private final BlockingCluster target;
     private final Clock clock;
     private final Output output;
-    private final SortedMap<TopicPartition, Lag> lags = new TreeMap<>();
+    private final SortedMap<TopicPartition, CopyLag> lags = new TreeMap<>();
     private final Map<TopicPartition, Long> sourceEnds = new TreeMap<>();
     private final Problems obstacles = new Problems();
 
@@ -49,7 +49,7 @@ final class DescribeCommand {
     /// Prints the mirrors. Returns false if a mirror's copying has failed permanently or its lag is
     /// unknown.
     boolean run(Pattern topics, Pattern groups) {
-        ClusterView to = target.connect();
+        RemoteMetadata to = target.connect();
         var mirrors = target.call(remote -> MirroredTopics.read(remote, topics));
         if (mirrors.isEmpty()) {
             output.print("empty", "The target has no mirror that matches " + topics);
@@ -75,10 +75,10 @@ final class DescribeCommand {
     }
 
     private List<TopicPartition> comparablePartitions(
-            Map<String, TopicMirror> mirrors, ClusterView from) {
+            Map<String, TopicMirror> mirrors, RemoteMetadata from) {
         var names = new ArrayList<String>();
         mirrors.forEach((name, mirror) -> {
-            ClusterView.Topic topic = from.topics().get(name);
+            RemoteMetadata.Topic topic = from.topics().get(name);
             Uuid id = mirror.sourceTopicId();
             if (!mirror.sourceClusterId().equals(from.clusterId())) {
                 obstacles.add(
@@ -105,14 +105,14 @@ final class DescribeCommand {
         sourceEnds.putAll(offsets(source, LogOffset.END, List.copyOf(starts.keySet())));
         var lagging = new TreeMap<TopicPartition, Long>();
         for (TopicPartition partition : partitions) {
-            lags.put(partition, Lag.UNKNOWN);
+            lags.put(partition, CopyLag.UNKNOWN);
             if (copied.get(partition) instanceof Long position
                     && sourceEnds.get(partition) instanceof Long end) {
                 long next = Math.max(position, starts.getOrDefault(partition, 0L));
                 if (next < end) {
                     lagging.put(partition, next);
                 } else if (next == end) {
-                    lags.put(partition, Lag.NONE);
+                    lags.put(partition, CopyLag.NONE);
                 } else if (position > end) {
                     obstacles.add(
                             "%s ends at %s in the source, before its copy at %s"
@@ -128,7 +128,7 @@ final class DescribeCommand {
 
     private CompletableFuture<?> measure(TopicPartition partition, long position) {
         long end = requireNonNull(sourceEnds.get(partition));
-        return Lag.measure(source.remote(), partition, position, end, clock.wallMs())
+        return CopyLag.measure(source.remote(), partition, position, end, clock.wallMs())
                 .thenAccept(lag -> lags.put(partition, lag));
     }
 
@@ -146,10 +146,10 @@ final class DescribeCommand {
 
     private void compareGroups(Pattern groups) {
         var copies =
-                target.call(remote -> new GroupOffsets(remote).read(groups))
+                target.call(remote -> new RemoteGroups(remote).read(groups))
                         .orThrow("read the target's group");
         var originals =
-                source.call(remote -> new GroupOffsets(remote).read(groups))
+                source.call(remote -> new RemoteGroups(remote).read(groups))
                         .orThrow("read the source's group");
         var ahead = new TreeSet<String>();
         var behind = new TreeSet<String>();
@@ -183,8 +183,8 @@ final class DescribeCommand {
     }
 
     private boolean print(Map<String, TopicMirror> mirrors) {
-        var byTopic = new HashMap<String, Lag>();
-        lags.forEach((partition, lag) -> byTopic.merge(partition.topic(), lag, Lag::plus));
+        var byTopic = new HashMap<String, CopyLag>();
+        lags.forEach((partition, lag) -> byTopic.merge(partition.topic(), lag, CopyLag::plus));
         int width =
                 mirrors.keySet().stream()
                         .mapToInt(String::length)
@@ -195,7 +195,7 @@ final class DescribeCommand {
         for (var entry : mirrors.entrySet()) {
             String topic = entry.getKey();
             TopicMirror mirror = entry.getValue();
-            Lag lag = byTopic.getOrDefault(topic, Lag.UNKNOWN);
+            CopyLag lag = byTopic.getOrDefault(topic, CopyLag.UNKNOWN);
             isHealthy &= lag.records() != null && mirror.stage() != TopicMirror.Stage.HALTED;
             String line =
                     row.formatted(

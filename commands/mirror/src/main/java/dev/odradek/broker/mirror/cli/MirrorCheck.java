@@ -7,11 +7,11 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.AclOperation.WRITE;
 
-import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
-import dev.odradek.broker.mirror.groups.GroupOffsets;
+import dev.odradek.broker.mirror.groups.RemoteGroups;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
 import dev.odradek.broker.peer.PeerChannel.RequestBuilder;
 import dev.odradek.broker.peer.PeerChannels;
@@ -78,8 +78,8 @@ final class MirrorCheck {
     }
 
     boolean run() {
-        ClusterView from = source.connect();
-        ClusterView to = target.connect();
+        RemoteMetadata from = source.connect();
+        RemoteMetadata to = target.connect();
         if (from.clusterId().equals(to.clusterId())) {
             throw new MirrorException(
                     "The source and the target are the same cluster, %s. Check bootstrap.servers, or format the target with another cluster ID"
@@ -127,7 +127,7 @@ final class MirrorCheck {
     }
 
     /// Returns the topics whose names are taken by anything but a mirror of this source.
-    private Set<String> checkNames(List<String> topics, ClusterView from, ClusterView to) {
+    private Set<String> checkNames(List<String> topics, RemoteMetadata from, RemoteMetadata to) {
         var existing = topics.stream().filter(to.topics()::containsKey).toList();
         var configs = target.call(remote -> TopicConfigs.read(remote, existing));
         var taken = new TreeMap<>(configs.values());
@@ -181,7 +181,7 @@ final class MirrorCheck {
         }
     }
 
-    private void warnOfRetention(Map<String, TopicConfigs> configs, ClusterView from) {
+    private void warnOfRetention(Map<String, TopicConfigs> configs, RemoteMetadata from) {
         var expiring =
                 configs.entrySet().stream()
                         .filter(each -> hasRetention(each.getValue().values()))
@@ -247,7 +247,7 @@ final class MirrorCheck {
                 .anyMatch(api -> api.maxVersion() >= FETCH_VERSION_MIN);
     }
 
-    private void checkTargetSoftware(ClusterView to) {
+    private void checkTargetSoftware(RemoteMetadata to) {
         List<Integer> unable = target.brokersWithoutMirrors();
         if (unable.size() == to.brokers().size()) {
             errors.add(
@@ -297,7 +297,7 @@ final class MirrorCheck {
         }
     }
 
-    private void checkCreation(List<String> topics, ClusterView from) {
+    private void checkCreation(List<String> topics, RemoteMetadata from) {
         var mirror =
                 TopicMirror.copying(
                         from.clusterId(),
@@ -337,7 +337,7 @@ final class MirrorCheck {
     /// Checks that the groups can be read on the source and committed on the target. Returns the
     /// number of matching groups that were read.
     private int checkGroups(Set<String> topics) {
-        var groups = source.call(remote -> new GroupOffsets(remote).read(options.groups()));
+        var groups = source.call(remote -> new RemoteGroups(remote).read(options.groups()));
         groups.errors()
                 .forEach((group, error) ->
                         warnings.add("Cannot read group ", group, " of the source: " + error));

@@ -4,7 +4,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.mirror.MirrorStop;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
-import dev.odradek.broker.mirror.topics.OpenTransaction;
+import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a [MirrorStop], and prints its result.
@@ -45,7 +45,7 @@ record StopCommand(@Nullable BlockingCluster source, BlockingCluster target, Out
         return true;
     }
 
-    private void printAborted(OpenTransaction each) {
+    private void printAborted(UnfinishedTransaction each) {
         output.print(
                 "aborted",
                 "Aborted the transaction of producer %s in %s, from offset %s"

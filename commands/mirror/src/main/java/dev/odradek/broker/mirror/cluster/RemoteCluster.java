@@ -78,7 +78,7 @@ public final class RemoteCluster implements AutoCloseable {
     private final TaskQueue loop;
     private final Map<PeerAddress, PeerChannel> channels = new LinkedHashMap<>();
     private final Set<PeerAddress> unreachable = new HashSet<>();
-    private ClusterView view = ClusterView.UNKNOWN;
+    private RemoteMetadata view = RemoteMetadata.UNKNOWN;
     private int rotation;
     private boolean closed;
 
@@ -116,12 +116,12 @@ public final class RemoteCluster implements AutoCloseable {
     }
 
     /// The cluster's metadata as of the latest [#refresh]; empty before the first.
-    public ClusterView view() {
+    public RemoteMetadata view() {
         return view;
     }
 
     /// Reads the metadata of all topics into [#view]. The request never creates a topic.
-    public CompletableFuture<ClusterView> refresh() {
+    public CompletableFuture<RemoteMetadata> refresh() {
         return sendToAny(
                         Apis.METADATA,
                         _ -> new MetadataRequest().topics(null).allowAutoTopicCreation(false))
@@ -129,7 +129,7 @@ public final class RemoteCluster implements AutoCloseable {
                     if (response.brokers().isEmpty()) {
                         throw new MirrorException("The " + this + " reports no live broker");
                     }
-                    view = ClusterView.of(response);
+                    view = RemoteMetadata.of(response);
                     return view;
                 });
     }

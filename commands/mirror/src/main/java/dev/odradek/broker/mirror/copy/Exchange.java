@@ -44,8 +44,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One request to one broker and its response. It performs the same [Call] for many partitions, and
-/// passes each [PartitionCopy] its result.
+/// One request to one broker and its response. It performs the same [CopyCall] for many partitions,
+/// and passes each [PartitionCopy] its result.
 final class Exchange {
     private static final int POLL_MS = 500;
 
@@ -71,7 +71,7 @@ final class Exchange {
 
     private record Pending(PartitionCopy copy, int token, long offset) {}
 
-    private final Call call;
+    private final CopyCall call;
     private final List<PartitionCopy> partitions;
     private final PeerChannel channel;
     private final Listener listener;
@@ -80,7 +80,8 @@ final class Exchange {
     private final Map<Uuid, String> names = new HashMap<>();
     private long recordBytes;
 
-    Exchange(Call call, List<PartitionCopy> partitions, PeerChannel channel, Listener listener) {
+    Exchange(
+            CopyCall call, List<PartitionCopy> partitions, PeerChannel channel, Listener listener) {
         this.call = call;
         this.partitions = partitions;
         this.channel = channel;
@@ -250,7 +251,7 @@ final class Exchange {
 
     private PartitionProduceData copyWrite(PartitionCopy copy) {
         var data = new PartitionProduceData().index(copy.id().partition());
-        return call == Call.PROBE
+        return call == CopyCall.PROBE
                 ? data.records(BufferedRecords.EMPTY)
                 : data.records(new BufferedRecords(copy.nextWrite()))
                         .unknownTaggedFields(copy.position().fields());
@@ -287,7 +288,7 @@ final class Exchange {
                     error
                             + ": "
                             + Objects.requireNonNullElse(result.errorMessage(), error.message()));
-        } else if (call == Call.PROBE) {
+        } else if (call == CopyCall.PROBE) {
             copy.onProbed(position);
         } else {
             recordBytes += copy.nextWrite().readableBytes();

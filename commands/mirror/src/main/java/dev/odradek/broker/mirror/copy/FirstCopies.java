@@ -37,9 +37,9 @@ final class FirstCopies {
         var next = new LinkedHashMap<PeerAddress, PartitionCopy>();
         for (PartitionCopy copy : partitions) {
             if (copy.hasTurn()) {
-                busy.add(copy.route(Call.FETCH).broker());
+                busy.add(copy.route(CopyCall.FETCH).broker());
             } else if (copy.awaitsTurn()) {
-                next.merge(copy.route(Call.FETCH).broker(), copy, BinaryOperator.minBy(ORDER));
+                next.merge(copy.route(CopyCall.FETCH).broker(), copy, BinaryOperator.minBy(ORDER));
             }
         }
         next.keySet().removeAll(busy);

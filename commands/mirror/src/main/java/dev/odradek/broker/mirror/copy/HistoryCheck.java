@@ -6,14 +6,14 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.wire.record.RecordBatchView;
 
 /// Verifies that a source partition has not diverged from its copy, and ends the copying
-/// permanently if it has. Its steps are the requests before [Call#FETCH].
+/// permanently if it has. Its steps are the requests before [CopyCall#FETCH].
 final class HistoryCheck {
     /// How long the source may look shorter than the copy before copying ends permanently. A
     /// deposed leader also looks too short, until the metadata names its successor.
     static final long SHORT_SOURCE_GRACE_MS = 30_000;
 
     /// The longest time between two fetch responses in which the source topic is assumed not to
-    /// have been recreated. It is longer than the wait of a [Call#POLL] fetch, and too short to
+    /// have been recreated. It is longer than the wait of a [CopyCall#POLL] fetch, and too short to
     /// delete a topic, create it and fill it again.
     private static final long UNOBSERVED_MS_MAX = 1_000;
 
@@ -21,7 +21,7 @@ final class HistoryCheck {
 
     private final PartitionCopy copy;
     private final Clock clock;
-    private Call step = Call.READ_START;
+    private CopyCall step = CopyCall.READ_START;
     private BatchFingerprint tail = BatchFingerprint.NONE;
     private long shortSinceMs = NEVER;
     private long observedMs;
@@ -37,13 +37,13 @@ final class HistoryCheck {
         this.clock = clock;
     }
 
-    Call step() {
+    CopyCall step() {
         return step;
     }
 
-    void continueAt(Call next) {
+    void continueAt(CopyCall next) {
         step = next;
-        if (next == Call.READ_TAIL && copy.end() == 0) {
+        if (next == CopyCall.READ_TAIL && copy.end() == 0) {
             pass();
         }
     }
@@ -65,7 +65,7 @@ final class HistoryCheck {
                     "offsets %s to %s were deleted on the source before they were copied"
                             .formatted(copy.end(), copy.sourceStart() - 1));
         } else if (copiedEpoch >= 0 && copiedEpochEnd <= copy.end()) {
-            step = Call.CHECK_EPOCH;
+            step = CopyCall.CHECK_EPOCH;
         } else {
             onEpochEnd(-1);
         }
@@ -82,7 +82,7 @@ final class HistoryCheck {
                     "the source was truncated to offset %s, but the copy ends at offset %s"
                             .formatted(epochEnd, copy.end()));
         } else if (copy.sourceStart() < copy.end()) {
-            step = Call.COMPARE;
+            step = CopyCall.COMPARE;
         } else {
             pass();
         }
@@ -112,21 +112,21 @@ final class HistoryCheck {
             }
             pass();
         } else if (fetched.highWatermark() < copy.end()) {
-            step = Call.CHECK_END;
+            step = CopyCall.CHECK_END;
         } else if (copy.confirmsGap(fetched)) {
             pass();
         }
     }
 
     private void pass() {
-        step = Call.FETCH;
+        step = CopyCall.FETCH;
         tail = BatchFingerprint.NONE;
         observedMs = clock.monotonicMs();
         mayBeRecreated = false;
     }
 
-    void onOutOfRange(Call call) {
-        if (call == Call.READ_TAIL) {
+    void onOutOfRange(CopyCall call) {
+        if (call == CopyCall.READ_TAIL) {
             onTail(copy.end(), BatchFingerprint.NONE);
             return;
         }

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.mirror.cluster.ClusterView;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
@@ -35,7 +35,7 @@ final class PartitionCopy {
 
     private final TopicPartition id;
     private final Clock clock;
-    private final Set<Call> inFlight = EnumSet.noneOf(Call.class);
+    private final Set<CopyCall> inFlight = EnumSet.noneOf(CopyCall.class);
     private final ExponentialBackoff backoff = new ExponentialBackoff(100, 3_000);
     private final CatchUpTime caughtUp;
     private final HistoryCheck history;
@@ -46,7 +46,7 @@ final class PartitionCopy {
     private @Nullable String haltReason;
 
     // The state of the source partition.
-    private @Nullable Route source;
+    private @Nullable LeaderRoute source;
     private long sourceStart;
     private long sourceEnd = -1;
     private long fetchOffset;
@@ -66,7 +66,7 @@ final class PartitionCopy {
     private int turns;
 
     // The state of the target partition.
-    private @Nullable Route target;
+    private @Nullable LeaderRoute target;
     private Uuid targetId = Uuid.ZERO;
     private CopyWrite position = new CopyWrite(-1, -1);
     private long targetStart;
@@ -96,13 +96,13 @@ final class PartitionCopy {
         return true;
     }
 
-    void follow(ClusterView sourceView, ClusterView targetView) {
+    void follow(RemoteMetadata sourceView, RemoteMetadata targetView) {
         TopicMirror mirror = topic.mirror();
-        Route from =
+        LeaderRoute from =
                 sourceView.clusterId().equals(mirror.sourceClusterId())
-                        ? Route.find(sourceView, id, mirror.sourceTopicId())
+                        ? LeaderRoute.find(sourceView, id, mirror.sourceTopicId())
                         : null;
-        Route to = Route.find(targetView, id, targetId);
+        LeaderRoute to = LeaderRoute.find(targetView, id, targetId);
         if (!Objects.equals(from, source)) {
             source = from;
             history.resetGrace();
@@ -118,7 +118,7 @@ final class PartitionCopy {
         }
     }
 
-    boolean needs(Call call, long nowMs) {
+    boolean needs(CopyCall call, long nowMs) {
         if (haltReason != null
                 || source == null
                 || target == null
@@ -126,15 +126,15 @@ final class PartitionCopy {
                 || inFlight.contains(call)) {
             return false;
         }
-        if (history.step() != Call.FETCH) {
+        if (history.step() != CopyCall.FETCH) {
             return call == history.step();
         }
         boolean isBehind = fetchOffset < sourceEnd;
         boolean mayRead = unwritten.size() < 2 && !isLastSuspect && !awaitsTurn();
         return switch (call) {
-            case FETCH -> mayRead && isBehind && !inFlight.contains(Call.POLL);
-            case POLL -> mayRead && !isBehind && !inFlight.contains(Call.FETCH);
-            case WRITE -> !unwritten.isEmpty() && !inFlight.contains(Call.PROBE);
+            case FETCH -> mayRead && isBehind && !inFlight.contains(CopyCall.POLL);
+            case POLL -> mayRead && !isBehind && !inFlight.contains(CopyCall.FETCH);
+            case WRITE -> !unwritten.isEmpty() && !inFlight.contains(CopyCall.PROBE);
             case PROBE -> unwritten.isEmpty() && nowMs >= probeAtMs;
             case TRIM -> isTrimDue() && nowMs >= trimAtMs;
             default -> false;
@@ -170,14 +170,14 @@ final class PartitionCopy {
     }
 
     /// Marks a request of this kind as in flight, and returns the token to pass to [#complete].
-    int begin(Call call) {
+    int begin(CopyCall call) {
         inFlight.add(call);
         return attempt;
     }
 
     /// Marks a request of this kind as no longer in flight. Returns false if its result must be
     /// ignored, because the copy has restarted since the request was sent.
-    boolean complete(Call call, int token) {
+    boolean complete(CopyCall call, int token) {
         return token == attempt && inFlight.remove(call);
     }
 
@@ -190,12 +190,12 @@ final class PartitionCopy {
             history.resetGrace();
         }
         sourceStart = offset;
-        history.continueAt(Call.PROBE);
+        history.continueAt(CopyCall.PROBE);
     }
 
     void onProbed(CopyWrite committed) {
         probeAtMs = clock.monotonicMs() + PROBE_INTERVAL_MS;
-        if (history.step() != Call.PROBE) {
+        if (history.step() != CopyCall.PROBE) {
             if (!committed.equals(position)) {
                 restart();
             }
@@ -205,14 +205,14 @@ final class PartitionCopy {
         caughtUp.onCopied(end());
         fetchOffset = Math.max(end(), sourceStart);
         targetStart = Math.min(targetStart, end());
-        history.continueAt(Call.READ_TAIL);
+        history.continueAt(CopyCall.READ_TAIL);
     }
 
     void onTargetStart(long offset) {
         targetStart = offset;
     }
 
-    void onFetched(Call call, Fetched fetched) {
+    void onFetched(CopyCall call, Fetched fetched) {
         if (fetched.firstBatch() != null) {
             emptyFetches = 0;
             servedNanos = clock.nanoTime();
@@ -228,7 +228,7 @@ final class PartitionCopy {
                 case READ_TAIL -> history.readTail(fetched);
                 case COMPARE -> {
                     history.compare(fetched);
-                    if (history.step() == Call.FETCH) {
+                    if (history.step() == CopyCall.FETCH) {
                         sourceEnd = fetched.highWatermark();
                     }
                 }
@@ -309,7 +309,7 @@ final class PartitionCopy {
     private void verifyBeforeSuspect() {
         if (isLastSuspect && unwritten.size() == 1) {
             isLastSuspect = false;
-            history.continueAt(Call.READ_TAIL);
+            history.continueAt(CopyCall.READ_TAIL);
         }
     }
 
@@ -347,8 +347,8 @@ final class PartitionCopy {
             return false;
         }
         emptyFetches = 0;
-        Call step = history.step();
-        if (step == Call.READ_TAIL) {
+        CopyCall step = history.step();
+        if (step == CopyCall.READ_TAIL) {
             // The empty response came from the target. A crash can leave an empty segment there
             // after copied offsets that have no records, whatever the cleanup policy.
             return true;
@@ -373,7 +373,8 @@ final class PartitionCopy {
     }
 
     @Nullable RewrittenBatches rewrite(ByteBuf records, long from) {
-        return RewrittenBatches.rewrite(records, from, route(Call.FETCH).epoch(), topic.mirror());
+        return RewrittenBatches.rewrite(
+                records, from, route(CopyCall.FETCH).epoch(), topic.mirror());
     }
 
     void onWritten() {
@@ -409,8 +410,8 @@ final class PartitionCopy {
         trimAtMs = clock.monotonicMs() + TRIM_INTERVAL_MS;
     }
 
-    void onFailure(Call call, String reason) {
-        if (call == Call.TRIM) {
+    void onFailure(CopyCall call, String reason) {
+        if (call == CopyCall.TRIM) {
             // Keep copying although DeleteRecords failed: records matter more than the log start.
             trimFailure = reason;
             trimAtMs = clock.monotonicMs() + TRIM_INTERVAL_MS;
@@ -449,11 +450,11 @@ final class PartitionCopy {
         emptyFetches = 0;
         isAdmitted = false;
         isLastSuspect = false;
-        history.continueAt(Call.READ_START);
+        history.continueAt(CopyCall.READ_START);
     }
 
     /// Returns the offset that the request for `call` fetches from, or deletes records up to.
-    long offset(Call call) {
+    long offset(CopyCall call) {
         return switch (call) {
             case READ_TAIL -> end() - 1;
             case COMPARE -> history.comparedOffset();
@@ -511,7 +512,7 @@ final class PartitionCopy {
         return haltReason == null && obstacle != null;
     }
 
-    Route route(Call call) {
+    LeaderRoute route(CopyCall call) {
         return requireNonNull(call.isForTarget() ? target : source);
     }
 

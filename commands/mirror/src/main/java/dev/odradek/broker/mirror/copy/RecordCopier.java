@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Copies the records of mirrored topics, and follows their log starts.
 ///
-/// Each broker has one request in flight for each [Call], on a connection of its own. The memory
-/// for records is divided among the brokers, so that a slow one exhausts only its own share, and
-/// the total does not depend on the number of partitions.
+/// Each broker has one request in flight for each [CopyCall], on a connection of its own. The
+/// memory for records is divided among the brokers, so that a slow one exhausts only its own share,
+/// and the total does not depend on the number of partitions.
 @OwnedBy("the command's event loop")
 public final class RecordCopier implements AutoCloseable {
     /// The memory budget for fetched records that the target has not committed yet. The fetches
@@ -53,13 +53,13 @@ public final class RecordCopier implements AutoCloseable {
     /// that have caught up, so one active partition must not cause a new poll for each record.
     private static final long POLL_INTERVAL_MS = 50;
 
-    private static final List<Call> CALLS = List.of(Call.values());
+    private static final List<CopyCall> CALLS = List.of(CopyCall.values());
     private static final VersionCap WITHOUT_TOPIC_IDS =
             api -> api.key() == ApiKey.FETCH ? 12 : api.highestVersion();
 
-    private record Destination(Call call, PeerAddress broker, boolean hasTopicIds) {
-        static Destination of(Call call, PartitionCopy copy) {
-            Route route = copy.route(call);
+    private record Destination(CopyCall call, PeerAddress broker, boolean hasTopicIds) {
+        static Destination of(CopyCall call, PartitionCopy copy) {
+            LeaderRoute route = copy.route(call);
             return new Destination(call, route.broker(), !route.topicId().isZero());
         }
     }
@@ -176,7 +176,7 @@ public final class RecordCopier implements AutoCloseable {
         for (PartitionCopy copy : partitions.values()) {
             copy.follow(source.view(), target.view());
             if (copy.hasLeaders()) {
-                targets.add(copy.route(Call.WRITE).broker());
+                targets.add(copy.route(CopyCall.WRITE).broker());
             }
         }
         bufferBytesPerBroker = BUFFER_BYTES / Math.max(1, targets.size());
@@ -209,7 +209,7 @@ public final class RecordCopier implements AutoCloseable {
     private void enqueue(Collection<PartitionCopy> copies) {
         long nowMs = clock.monotonicMs();
         for (PartitionCopy copy : copies) {
-            for (Call call : CALLS) {
+            for (CopyCall call : CALLS) {
                 if (copy.needs(call, nowMs)) {
                     connections
                             .computeIfAbsent(Destination.of(call, copy), this::connect)
@@ -245,22 +245,25 @@ public final class RecordCopier implements AutoCloseable {
         buffering.removeIf(copy -> copy.bufferedBytes() == 0);
         var buffered = new HashMap<PeerAddress, Integer>();
         for (PartitionCopy copy : buffering) {
-            buffered.merge(copy.route(Call.WRITE).broker(), copy.bufferedBytes(), Integer::sum);
+            buffered.merge(copy.route(CopyCall.WRITE).broker(), copy.bufferedBytes(), Integer::sum);
         }
         buffered.values().removeIf(bytes -> bytes < bufferBytesPerBroker);
         return buffered.keySet();
     }
 
     private static List<PartitionCopy> takeDue(
-            Call call, Set<PartitionCopy> queued, Set<PeerAddress> full, long nowMs) {
+            CopyCall call, Set<PartitionCopy> queued, Set<PeerAddress> full, long nowMs) {
         int limit =
-                call == Call.READ_TAIL || call == Call.COMPARE ? TAILS_PER_FETCH : queued.size();
+                call == CopyCall.READ_TAIL || call == CopyCall.COMPARE
+                        ? TAILS_PER_FETCH
+                        : queued.size();
         var due = new ArrayList<PartitionCopy>();
         for (var each = queued.iterator(); each.hasNext() && due.size() < limit; ) {
             PartitionCopy copy = each.next();
             if (!copy.needs(call, nowMs)) {
                 each.remove();
-            } else if (!call.readsNewRecords() || !full.contains(copy.route(Call.WRITE).broker())) {
+            } else if (!call.readsNewRecords()
+                    || !full.contains(copy.route(CopyCall.WRITE).broker())) {
                 each.remove();
                 due.add(copy);
             }
@@ -268,12 +271,12 @@ public final class RecordCopier implements AutoCloseable {
         return due;
     }
 
-    private void send(Call call, Connection connection, List<PartitionCopy> due, long nowMs) {
+    private void send(CopyCall call, Connection connection, List<PartitionCopy> due, long nowMs) {
         connection.readyAtMs = Long.MAX_VALUE;
         List<PartitionCopy> withTurn = due.stream().filter(PartitionCopy::hasTurn).toList();
         Exchange.Listener listener =
                 (throttleMs, recordBytes) -> {
-                    long earliestMs = call == Call.POLL ? nowMs + POLL_INTERVAL_MS : nowMs;
+                    long earliestMs = call == CopyCall.POLL ? nowMs + POLL_INTERVAL_MS : nowMs;
                     connection.readyAtMs = Math.max(earliestMs, clock.monotonicMs() + throttleMs);
                     connection.adaptFetchSize(throttleMs > 0 && recordBytes == 0);
                     count(call, recordBytes);
@@ -297,7 +300,7 @@ public final class RecordCopier implements AutoCloseable {
         dispatch();
     }
 
-    private int fetchBytes(Call call) {
+    private int fetchBytes(CopyCall call) {
         long brokers =
                 connections.entrySet().stream()
                         .filter(each -> each.getKey().call == call && each.getValue().hasWork())
@@ -307,7 +310,7 @@ public final class RecordCopier implements AutoCloseable {
         int bytes = Math.clamp(roundBytes / brokers, 1, FETCH_BYTES_MAX);
         // POLL and the fetches that verify a copy get a quarter of the fetch size. A partition that
         // has more records than POLL returns continues with FETCH.
-        return call == Call.FETCH ? bytes : Math.ceilDiv(bytes, 4);
+        return call == CopyCall.FETCH ? bytes : Math.ceilDiv(bytes, 4);
     }
 
     private Connection connect(Destination to) {
@@ -316,8 +319,8 @@ public final class RecordCopier implements AutoCloseable {
                 cluster.open(to.broker, to.hasTopicIds ? VersionCap.STABLE : WITHOUT_TOPIC_IDS));
     }
 
-    private void count(Call call, long recordBytes) {
-        if (call == Call.WRITE) {
+    private void count(CopyCall call, long recordBytes) {
+        if (call == CopyCall.WRITE) {
             copiedBytes += recordBytes;
         } else if (call.readsNewRecords() && bytesPerSecond > 0) {
             rate.count((double) recordBytes, (double) bytesPerSecond, clock.nanoTime());

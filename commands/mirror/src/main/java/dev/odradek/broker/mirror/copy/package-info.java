@@ -1,6 +1,6 @@
 /// Copies records to the same offsets, and verifies that the copy continues the source's history.
 ///
-/// `PartitionCopy` decides which `Call` a partition needs. `RecordCopier` groups the calls by
+/// `PartitionCopy` decides which `CopyCall` a partition needs. `RecordCopier` groups the calls by
 /// broker, within the limits for memory and rate, and `Exchange` turns each group into a request.
 ///
 /// Threads: the command's event loop.

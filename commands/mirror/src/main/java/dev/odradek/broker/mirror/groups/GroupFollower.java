@@ -75,7 +75,7 @@ public final class GroupFollower {
     private CompletableFuture<GroupRound> begin() {
         pending = null;
 
-        return new GroupOffsets(source)
+        return new RemoteGroups(source)
                 .read(pattern)
                 .thenCompose(read -> {
                     unreadable.clear();

@@ -65,7 +65,7 @@ public record GroupRound(
         var problems = new TreeMap<String, String>();
         return Futures.inBatches(
                         offsets.keySet(),
-                        GroupOffsets.GROUPS_PER_REQUEST,
+                        RemoteGroups.GROUPS_PER_REQUEST,
                         batch -> commit(target, batch, problems))
                 .thenApply(_ ->
                         problems.entrySet().stream()
@@ -75,7 +75,7 @@ public record GroupRound(
 
     private CompletableFuture<?> commit(
             RemoteCluster target, List<String> batch, Map<String, String> problems) {
-        var groups = new GroupOffsets(target);
+        var groups = new RemoteGroups(target);
         return groups.find(batch)
                 .thenCompose(current -> {
                     current.errors()
@@ -139,7 +139,7 @@ public record GroupRound(
     /// coordinator rejects it if the group has members on the target.
     private static CompletableFuture<?> send(
             RemoteCluster target,
-            GroupOffsets groups,
+            RemoteGroups groups,
             OffsetCommitRequest request,
             Map<String, String> problems) {
         String group = request.groupId();

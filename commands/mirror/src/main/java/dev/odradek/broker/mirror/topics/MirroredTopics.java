@@ -1,7 +1,7 @@
 package dev.odradek.broker.mirror.topics;
 
-import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.metadata.TopicMirror;
@@ -37,7 +37,7 @@ public final class MirroredTopics {
     private MirroredTopics() {}
 
     /// Returns the names of the topics that match `pattern`, except internal topics.
-    public static List<String> select(ClusterView view, Pattern pattern) {
+    public static List<String> select(RemoteMetadata view, Pattern pattern) {
         return view.topics().entrySet().stream()
                 .filter(topic -> !topic.getValue().isInternal())
                 .map(Map.Entry::getKey)

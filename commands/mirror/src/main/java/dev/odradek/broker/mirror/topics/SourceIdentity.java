@@ -3,9 +3,9 @@ package dev.odradek.broker.mirror.topics;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
@@ -23,8 +23,8 @@ final class SourceIdentity {
 
     /// Returns why the topic in `source` is not the one that was copied, or null if it may be.
     static @Nullable String mismatch(
-            ClusterView source, String name, TopicMirror mirror, int partitions) {
-        ClusterView.Topic topic = source.topics().get(name);
+            RemoteMetadata source, String name, TopicMirror mirror, int partitions) {
+        RemoteMetadata.Topic topic = source.topics().get(name);
         Uuid copiedId = mirror.sourceTopicId();
 
         if (topic == null) {
@@ -43,7 +43,7 @@ final class SourceIdentity {
     /// agree. Copying never resumes from that stage, so neither stale metadata nor a missing
     /// permission may cause it.
     static CompletableFuture<Map<String, TopicMirror>> confirm(
-            RemoteCluster source, Map<String, TopicMirror> suspects, ClusterView target) {
+            RemoteCluster source, Map<String, TopicMirror> suspects, RemoteMetadata target) {
         var halted = new TreeMap<>(suspects);
         Collection<PeerAddress> brokers =
                 suspects.isEmpty() ? List.of() : source.view().brokers().values();
@@ -57,8 +57,8 @@ final class SourceIdentity {
     }
 
     private static void retainConfirmed(
-            Map<String, TopicMirror> halted, MetadataResponse response, ClusterView target) {
-        ClusterView view = ClusterView.of(response);
+            Map<String, TopicMirror> halted, MetadataResponse response, RemoteMetadata target) {
+        RemoteMetadata view = RemoteMetadata.of(response);
         for (var topic : response.topics()) {
             ErrorCode error = ErrorCode.of(topic.errorCode());
             boolean isCertain =

@@ -1,10 +1,10 @@
 package dev.odradek.broker.mirror.topics;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.metadata.TopicMirror;
@@ -46,12 +46,12 @@ public final class StopAttempt {
     ///
     /// @param onAbort called for each open transaction before its abort marker is sent, because the
     ///   response can be lost
-    public CompletableFuture<?> finish(Consumer<OpenTransaction> onAbort) {
-        return fence().thenCompose(_ -> OpenTransaction.find(target, partitions()))
+    public CompletableFuture<?> finish(Consumer<UnfinishedTransaction> onAbort) {
+        return fence().thenCompose(_ -> UnfinishedTransaction.find(target, partitions()))
                 .thenCompose(found -> {
                     var open = keep(found).values().stream().flatMap(List::stream).toList();
                     open.forEach(onAbort);
-                    return OpenTransaction.abort(target, open).thenAccept(this::keep);
+                    return UnfinishedTransaction.abort(target, open).thenAccept(this::keep);
                 })
                 .thenCompose(_ -> LogOffset.LAST_STABLE.read(target, partitions()))
                 .thenAccept(this::keepStable)
@@ -85,7 +85,7 @@ public final class StopAttempt {
     /// partition that a copier can have written to, whereas the cached metadata may be stale.
     private void keepComplete(MetadataResponse response) {
         for (TopicPartition partition :
-                ClusterView.of(response).partitions(topics.values().keySet())) {
+                RemoteMetadata.of(response).partitions(topics.values().keySet())) {
             if (!ends.containsKey(partition)) {
                 drop(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "It is new");
             }

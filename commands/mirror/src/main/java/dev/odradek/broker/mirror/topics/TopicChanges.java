@@ -2,9 +2,9 @@ package dev.odradek.broker.mirror.topics;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.metadata.TopicMirror;
@@ -54,13 +54,15 @@ final class TopicChanges {
 
     void create(
             String name,
-            ClusterView source,
+            RemoteMetadata source,
             TopicConfigs original,
             RandomGenerator random,
             long nowMs) {
-        ClusterView.Topic topic = requireNonNull(source.topics().get(name));
+        RemoteMetadata.Topic topic = requireNonNull(source.topics().get(name));
         int epoch =
-                topic.leaders().stream().mapToInt(ClusterView.Leader::epoch).reduce(0, Math::max);
+                topic.leaders().stream()
+                        .mapToInt(RemoteMetadata.Leader::epoch)
+                        .reduce(0, Math::max);
         var mirror =
                 TopicMirror.copying(
                                 source.clusterId(),

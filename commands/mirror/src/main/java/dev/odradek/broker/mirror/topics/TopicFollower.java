@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.mirror.cluster.ClusterView;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.broker.mirror.copy.CopiedTopic;
@@ -181,7 +181,7 @@ public final class TopicFollower implements AutoCloseable {
         var changes = new TopicChanges(target);
         var suspects = new TreeMap<String, TopicMirror>();
         var proposed = new TreeMap<String, Map<String, Optional<String>>>();
-        ClusterView view = source.view();
+        RemoteMetadata view = source.view();
         for (String name : expected()) {
             TopicConfigs original = originals.values().get(name);
             var error = originals.errors().getOrDefault(name, targetConfigs.errors().get(name));

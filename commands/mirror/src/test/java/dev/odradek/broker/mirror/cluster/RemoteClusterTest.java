@@ -48,7 +48,7 @@ class RemoteClusterTest {
         assertThat(refresh()).isCompleted();
     }
 
-    private CompletableFuture<ClusterView> refresh() {
+    private CompletableFuture<RemoteMetadata> refresh() {
         var view = cluster.refresh();
         loop.runFor(600_000);
         return view;

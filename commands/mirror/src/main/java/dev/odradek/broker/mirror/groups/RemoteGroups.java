@@ -1,0 +1,241 @@
+package dev.odradek.broker.mirror.groups;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.mirror.cluster.Futures;
+import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
+import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeGroupsRequest;
+import dev.odradek.wire.message.FindCoordinatorRequest;
+import dev.odradek.wire.message.ListGroupsRequest;
+import dev.odradek.wire.message.OffsetFetchRequest;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import dev.odradek.wire.message.OffsetFetchResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/// Reads the committed offsets of the groups of one cluster. It caches their coordinators, so use a
+/// new instance each time that group offsets are copied.
+public final class RemoteGroups {
+    static final int GROUPS_PER_REQUEST = 200;
+    private static final int REQUIRE_STABLE_SINCE = 7;
+    private static final int BATCHED_SINCE = 8;
+
+    private final RemoteCluster cluster;
+    private final boolean requireStable;
+    private final Map<String, PeerAddress> coordinators = new TreeMap<>();
+    private final Map<String, String> states = new HashMap<>();
+    private final Results<String, Map<TopicPartition, Committed>> offsets = new Results<>();
+
+    public RemoteGroups(RemoteCluster cluster) {
+        this(cluster, false);
+    }
+
+    /// @param requireStable whether reading a group fails while an open transaction has offsets for
+    ///   it
+    public RemoteGroups(RemoteCluster cluster, boolean requireStable) {
+        this.cluster = cluster;
+        this.requireStable = requireStable;
+    }
+
+    /// Reads the matching groups from the brokers that list them. FindCoordinator is avoided, since
+    /// it would create the offsets topic on a source that has none.
+    public CompletableFuture<Results<String, Map<TopicPartition, Committed>>> read(
+            Pattern pattern) {
+        return cluster.refresh()
+                .thenCompose(view -> Futures.all(candidates(view), broker -> list(broker, pattern)))
+                .thenCompose(_ -> fetchAll(coordinators.keySet()));
+    }
+
+    /// Returns the brokers to list groups from: only the leaders of the offsets topic, so that an
+    /// unreachable broker without groups blocks nothing. With `requireStable`, which the `stop`
+    /// command uses, returns all brokers, because stale metadata must not hide a group from that
+    /// command.
+    private Collection<PeerAddress> candidates(RemoteMetadata view) {
+        var leaders = new LinkedHashSet<PeerAddress>();
+        for (var partition : view.partitions(List.of(InternalTopics.GROUP_OFFSETS))) {
+            PeerAddress leader = view.leaderAddress(partition);
+            if (leader == null) {
+                throw cannotList(partition + " has no leader");
+            }
+            leaders.add(leader);
+        }
+        return requireStable || leaders.isEmpty() ? view.brokers().values() : leaders;
+    }
+
+    private CompletableFuture<?> list(PeerAddress broker, Pattern pattern) {
+        return cluster.send(broker, Apis.LIST_GROUPS, _ -> new ListGroupsRequest())
+                .thenAccept(response -> {
+                    if (response.errorCode() != 0) {
+                        throw cannotList(
+                                broker + " returned " + ErrorCode.of(response.errorCode()));
+                    }
+                    for (var group : response.groups()) {
+                        if (pattern.matcher(group.groupId()).matches()
+                                && !group.protocolType().equals("share")) {
+                            coordinators.put(group.groupId(), broker);
+                            states.put(group.groupId(), group.groupState());
+                        }
+                    }
+                });
+    }
+
+    private MirrorException cannotList(String reason) {
+        return new MirrorException("Cannot list the groups of the " + cluster + ": " + reason);
+    }
+
+    /// Finds the coordinators of groups on the target, and reads their offsets. The groups need not
+    /// exist.
+    CompletableFuture<Results<String, Map<TopicPartition, Committed>>> find(List<String> groups) {
+        return cluster.sendToAny(
+                        Apis.FIND_COORDINATOR,
+                        _ -> new FindCoordinatorRequest().coordinatorKeys(groups))
+                .thenCompose(response -> {
+                    for (var each : response.coordinators()) {
+                        if (each.errorCode() == 0) {
+                            coordinators.put(each.key(), new PeerAddress(each.host(), each.port()));
+                        } else {
+                            offsets.fail(each.key(), ErrorCode.of(each.errorCode()), null);
+                        }
+                    }
+                    return fetchAll(groups);
+                });
+    }
+
+    PeerAddress coordinator(String group) {
+        return requireNonNull(coordinators.get(group));
+    }
+
+    /// Returns for each group whether it has members. The groups must come from [#read].
+    public CompletableFuture<Results<String, Boolean>> haveMembers(Collection<String> groups) {
+        var results = new Results<String, Boolean>();
+        // Use the state from ListGroups if there is one, because DescribeGroups knows only classic
+        // groups. Before Kafka 2.6 there is none, so such groups are described.
+        var unknown = new ArrayList<String>();
+        for (String group : groups) {
+            String state = states.getOrDefault(group, "");
+            if (state.isEmpty()) {
+                unknown.add(group);
+            } else {
+                results.values().put(group, !state.equals("Empty") && !state.equals("Dead"));
+            }
+        }
+        return RemoteCluster.scatter(
+                unknown,
+                coordinators::get,
+                results,
+                (broker, batch) -> describe(broker, batch, results));
+    }
+
+    private CompletableFuture<?> describe(
+            PeerAddress broker, List<String> groups, Results<String, Boolean> results) {
+        return cluster.send(
+                        broker,
+                        Apis.DESCRIBE_GROUPS,
+                        _ -> new DescribeGroupsRequest().groups(groups))
+                .thenAccept(response -> {
+                    for (var each : response.groups()) {
+                        results.add(
+                                each.groupId(), each.errorCode(), null, !each.members().isEmpty());
+                    }
+                });
+    }
+
+    private CompletableFuture<Results<String, Map<TopicPartition, Committed>>> fetchAll(
+            Collection<String> groups) {
+        return RemoteCluster.scatter(
+                        groups,
+                        coordinators::get,
+                        offsets,
+                        (broker, all) ->
+                                Futures.inBatches(
+                                        all, GROUPS_PER_REQUEST, batch -> fetch(broker, batch)))
+                .whenComplete(
+                        (_, _) -> offsets.errors().keySet().forEach(offsets.values()::remove));
+    }
+
+    /// Fetches the offsets of groups from their coordinator. Before Kafka 3.0, an OffsetFetch
+    /// request holds only one group, so the other groups then follow in pipelined requests.
+    private CompletableFuture<?> fetch(PeerAddress broker, List<String> groups) {
+        return cluster.send(broker, Apis.OFFSET_FETCH, version -> request(version, groups))
+                .thenCompose(response -> {
+                    List<String> rest =
+                            response.groups().isEmpty()
+                                    ? groups.subList(1, groups.size())
+                                    : List.of();
+                    addResponse(groups.getFirst(), response);
+                    return Futures.all(rest, group -> fetch(broker, List.of(group)));
+                });
+    }
+
+    private OffsetFetchRequest request(short version, List<String> groups) {
+        var request =
+                new OffsetFetchRequest()
+                        .requireStable(requireStable && version >= REQUIRE_STABLE_SINCE);
+        if (version < BATCHED_SINCE) {
+            return request.groupId(groups.getFirst()).topics(null);
+        }
+        return request.groups(
+                groups.stream()
+                        .map(id -> new OffsetFetchRequestGroup().groupId(id).topics(null))
+                        .toList());
+    }
+
+    private void addResponse(String first, OffsetFetchResponse response) {
+        if (response.groups().isEmpty()) {
+            offsets.add(first, response.errorCode(), null, new TreeMap<>());
+        }
+        for (var topic : response.topics()) {
+            for (var each : topic.partitions()) {
+                var offset =
+                        new Committed(
+                                each.committedOffset(),
+                                requireNonNullElse(each.metadata(), ""),
+                                each.committedLeaderEpoch());
+                add(first, topic.name(), each.partitionIndex(), each.errorCode(), offset);
+            }
+        }
+        for (var group : response.groups()) {
+            offsets.add(group.groupId(), group.errorCode(), null, new TreeMap<>());
+            for (var topic : group.topics()) {
+                for (var each : topic.partitions()) {
+                    var offset =
+                            new Committed(
+                                    each.committedOffset(),
+                                    requireNonNullElse(each.metadata(), ""),
+                                    each.committedLeaderEpoch());
+                    add(
+                            group.groupId(),
+                            topic.name(),
+                            each.partitionIndex(),
+                            each.errorCode(),
+                            offset);
+                }
+            }
+        }
+    }
+
+    private void add(String group, String topic, int index, short error, Committed committed) {
+        var known = offsets.values().get(group);
+        if (error != 0) {
+            offsets.fail(group, ErrorCode.of(error), null);
+        } else if (known != null && committed.offset() >= 0) {
+            known.put(new TopicPartition(topic, index), committed);
+        }
+    }
+}
