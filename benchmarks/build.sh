@@ -24,7 +24,7 @@ build_benchmarks() {
   mkdir -p "$target"
   if ! [ -e "$stamp" ] || [ -n "$(odradek_newer_source "$stamp")" ]; then
     touch "$stamp.part"
-    run_maven "Building the benchmarks" build -Dmaven.test.skip=true '-P!after-the-product' -pl benchmarks -am package
+    run_maven "Building the benchmarks" build -Dmaven.test.skip=true '-P!after-the-product' -pl benchmarks,commands -am package
     mv "$stamp.part" "$stamp"
   fi
 }

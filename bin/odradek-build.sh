@@ -93,6 +93,12 @@ odradek_build() {
   fi
   if command -v flock >/dev/null; then flock 8; fi
   if ! odradek_is_built "$home" "$class"; then
+    # A build replaces the jars of a node that may be running, so a command does not start it unasked.
+    if odradek_is_built "$home" && [ "${BASH_SOURCE[0]}" != "$0" ]; then
+      exec 8>&-
+      echo "The broker is built, but the commands are not: stop the nodes of $home, and run $home/bin/odradek-build.sh"
+      return 1
+    fi
     [ -t 1 ] || echo "Building Odradek for first use; see $log"
     if ! odradek_maven "$home" "$jdk" "$log" -pl commands -am package || ! odradek_is_built "$home" "$class"; then
       exec 8>&-
@@ -197,7 +203,10 @@ if [ "${BASH_SOURCE[0]}" = "$0" ]; then
   odradek_libraries "$base_dir"
   # Forget earlier failures, so that these caches are tried again.
   for cache in "$broker_folder/odradek.aot" "$tools_folder/tools.aot"; do [ -s "$cache" ] || rm -f "$cache" 2>/dev/null; done
-  odradek_build "$base_dir" "$jdk" && odradek_create_caches "$base_dir" "$jdk" || exit 1
+  # A copy of a build has no sources, and may have been made without the commands.
+  class=
+  [ ! -e "$base_dir/commands/pom.xml" ] || class=dev.odradek.broker.check.CheckTool
+  odradek_build "$base_dir" "$jdk" "$class" && odradek_create_caches "$base_dir" "$jdk" || exit 1
   jvm=()
   odradek_use_cache "$broker_folder/odradek.aot" "$jdk"
   [ ${#jvm[@]} != 0 ] || [ -w "$broker_folder" ] ||

@@ -90,6 +90,27 @@ class ScriptArgumentsTest {
         assertThat(ended.out() + ended.err()).contains(message);
     }
 
+    /// A clone is in this state after an update from a release without separate commands.
+    @Test
+    void onlyTheBuildScriptBuildsMissingCommandsBesideABuiltBroker() throws IOException {
+        Child.Ended ended =
+                run(
+                        """
+                        mkdir -p broker/target commands/target tool && touch broker/target/odradek-broker-1.jar commands/pom.xml
+                        echo 'touch commands/target/odradek-commands-1.jar' >tool/mvn && chmod +x tool/mvn && PATH=$PWD/tool:$PATH
+                        bin/odradek-verify.sh data
+                        echo "built: $(ls commands/target)"
+                        bin/odradek-build.sh
+                        echo "built: $(ls commands/target)"
+                        """);
+
+        assertThat(ended.out())
+                .containsSubsequence(
+                        "the commands are not: stop the nodes of",
+                        "built: \n",
+                        "built: odradek-commands-1.jar\n");
+    }
+
     @Test
     void failedTrainingIsReportedAndRepeated() throws IOException {
         Child.Ended ended =
