@@ -2,13 +2,16 @@ package dev.odradek.broker.logging;
 
 import dev.odradek.base.text.LoggerLevels;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Gets and sets the levels of the JDK loggers, to which SLF4J passes all log records. Kafka's
@@ -19,6 +22,9 @@ public final class JdkLoggerLevels implements LoggerLevels {
     /// The original level of each changed logger. The strong references also matter: the JDK
     /// discards an unreferenced logger, along with its level.
     private final Map<Logger, Optional<Level>> originalLevels = new ConcurrentHashMap<>();
+
+    /// The levels that have been set and not reset, by logger name.
+    private final Map<String, String> changedLevels = new HashMap<>();
 
     @Override
     public Map<String, String> all() {
@@ -63,12 +69,20 @@ public final class JdkLoggerLevels implements LoggerLevels {
         }
     }
 
-    private void setWithRenamed(String name, @Nullable String level) {
-        setOne(name, level);
-        RenamedLoggers.movedOutOf(name).forEach(renamed -> setOne(renamed, level));
+    private synchronized void setWithRenamed(String name, @Nullable String level) {
+        changedLevels.compute(name, (_, _) -> level);
+        update(name);
+        RenamedLoggers.movedOutOf(name).forEach(this::update);
     }
 
-    private void setOne(String name, @Nullable String level) {
+    /// Gives a logger the level of the most specific of its names that has been changed.
+    private void update(String name) {
+        String level =
+                Stream.concat(Stream.of(name), RenamedLoggers.formerNames(name))
+                        .map(changedLevels::get)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null);
         Logger logger = Logger.getLogger(name);
         Optional<Level> atStart =
                 originalLevels.computeIfAbsent(

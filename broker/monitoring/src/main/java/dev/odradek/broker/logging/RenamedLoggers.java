@@ -184,13 +184,20 @@ public final class RenamedLoggers {
     }
 
     /// Returns the names whose configuration applies to a logger, the most specific first: its own,
-    /// its released name, the ancestors of only that name, and its own ancestors except the root.
+    /// its [former names][#formerNames], and its ancestors except the root. The former names come
+    /// before the ancestors, so that an existing configuration keeps its effect.
     static List<String> lineageOf(String logger) {
-        Stream<String> former =
-                withAncestors(releasedName(logger)).takeWhile(each -> !isWithin(logger, each));
-        return Stream.of(withAncestors(logger).limit(1), former, withAncestors(logger).skip(1))
+        return Stream.of(
+                        withAncestors(logger).limit(1),
+                        formerNames(logger),
+                        withAncestors(logger).skip(1))
                 .flatMap(names -> names)
                 .toList();
+    }
+
+    /// Returns the released name of a renamed logger, and then the ancestors of only that name.
+    static Stream<String> formerNames(String logger) {
+        return withAncestors(releasedName(logger)).takeWhile(each -> !isWithin(logger, each));
     }
 
     private static Stream<String> withAncestors(String logger) {

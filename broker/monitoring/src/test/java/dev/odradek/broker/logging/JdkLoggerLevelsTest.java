@@ -76,6 +76,22 @@ class JdkLoggerLevelsTest {
     }
 
     @Test
+    void releasedNameTakesPrecedenceOverItsPackage() {
+        String renamed = "dev.odradek.broker.replica.local.MissingLogs";
+        String released = "dev.odradek.broker.metadata.GoneLogs";
+
+        levels.set(released, "DEBUG");
+        levels.set("kafka.server.metadata", "ERROR");
+        assertThat(levels.all()).containsEntry(renamed, "DEBUG");
+
+        levels.set(released, null);
+        assertThat(levels.all()).containsEntry(renamed, "ERROR");
+
+        levels.set("kafka.server.metadata", null);
+        assertThat(Logger.getLogger(renamed).getLevel()).isNull();
+    }
+
+    @Test
     void resetRestoresStartupLevel() {
         var started = Logger.getLogger(PARENT);
         started.setLevel(java.util.logging.Level.INFO);
