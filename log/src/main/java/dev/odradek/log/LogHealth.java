@@ -4,6 +4,7 @@ import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.ResidentReads;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.log.index.CorruptIndexException;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.Segment;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 final class LogHealth {
     private static final Logger log = LoggerFactory.getLogger(LogHealth.class);
+    private static final BugLog bugs = new BugLog(log);
 
     private final Path directory;
     private final DirectoryHealth directoryHealth;
@@ -179,6 +181,9 @@ final class LogHealth {
 
     /// Handles a failed assertion about the state of this log. The other logs are not affected.
     LogFailureException failedByBug(String operation, BrokenInvariantException cause) {
+        if (failure == null) {
+            bugs.report("flushing or truncating " + directory, cause);
+        }
         failLog(operation, cause);
         return new LogFailureException(directory, operation, cause);
     }
