@@ -131,7 +131,8 @@ class ManualTest {
     @Test
     void troubleshootingQuotesMessagesThatExist() throws IOException {
         var sources = new StringBuilder();
-        for (String module : List.of("base", "wire", "log", "raft", "groups", "broker")) {
+        for (String module :
+                List.of("base", "wire", "log", "raft", "groups", "broker", "commands")) {
             files(ROOT.resolve(module), ".java").stream()
                     .filter(file -> file.toString().contains("/src/main/"))
                     .forEach(file -> sources.append(read(file).replaceAll("\"\\s*\\+\\s*\"", "")));

@@ -1,7 +1,7 @@
 /// Consumer lag in records and in time, for the metrics and the console.
 ///
 /// A [LagLookup] first gets the [ReadableRange] of each partition, which gives the lag in records.
-/// For each position before the end, a [UnreadRecordSearch] then finds the first record that a
+/// For each position before the end, an [UnreadRecordSearch] then finds the first record that a
 /// consumer would receive. Searches are cached, and read through one [ReadQueue] per log directory
 /// or leader, so that a slow source delays only its own partitions.
 ///
