@@ -6,6 +6,7 @@ import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.checkpoint.PageCacheMark;
+import dev.odradek.log.moment.LogMoment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -123,6 +124,7 @@ public final class DirectoryHealth {
                         + " restarted: {}",
                 path,
                 reason);
+        LogMoment.DIRECTORY_FAILED.reach();
         return true;
     }
 

@@ -2,6 +2,7 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.log.LogState.End;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerDecision;
 import dev.odradek.log.producer.ProducerStates;
@@ -171,6 +172,7 @@ final class LogAppender {
         state.end = new End(end.offset(), segment, 0);
         producers.endOffset(baseOffset);
         flush.flushRolledSoon(baseOffset, snapshot());
+        LogMoment.SEGMENT_ROLLED.reach();
         return segment;
     }
 

@@ -7,6 +7,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.task.LoopGuard;
 import dev.odradek.log.checkpoint.PartitionMetadata;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.recover.CutSurvey;
 import dev.odradek.log.recover.RecoveredLog;
 import dev.odradek.log.segment.Segment;
@@ -420,6 +421,7 @@ final class LogFlush {
     private void onSyncError(IOException e) {
         if (!isRecoverable(e)) {
             status.compareAndSet(Status.OPEN, Status.SYNC_FAILED);
+            LogMoment.FLUSH_FAILED.reach();
         }
     }
 
@@ -465,6 +467,7 @@ final class LogFlush {
             PartitionMetadata.force(disk, state.directory, false);
         }
         if (hasUnflushedFromEarlierProcess()) {
+            LogMoment.INHERITED_WRITES_REPEATING.reach();
             repeatWrites(round);
         }
         for (Segment segment : round.dirty()) {
@@ -639,6 +642,7 @@ final class LogFlush {
                 if (snapshot != null) {
                     forceSnapshot(snapshot);
                 }
+                LogMoment.ROLLED_SEGMENT_FLUSHING.reach();
                 flushUpTo(baseOffset);
                 advanceRollMark();
                 updateInventory();

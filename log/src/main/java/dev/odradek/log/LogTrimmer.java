@@ -5,6 +5,7 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.ProducerReplay;
 import dev.odradek.log.retain.Retention;
@@ -161,6 +162,7 @@ final class LogTrimmer {
             // preserves the log's offsets once the other segments are deleted.
             environment.disk().syncDirectory(state.directory);
         }
+        LogMoment.OLDEST_SEGMENTS_DELETING.reach();
         beforeRemoval.accept(keptFrom);
         state.inventory.beforeRemoval(state.segments.withoutFirst(selection.count()).all());
         state.lock.lock();
@@ -170,6 +172,7 @@ final class LogTrimmer {
         } finally {
             state.lock.unlock();
         }
+        LogMoment.OLDEST_SEGMENTS_DELETED.reach();
         environment.disk().syncDirectory(state.directory);
         flush.unsyncedRemovals(false);
         return selection.count();
@@ -195,6 +198,7 @@ final class LogTrimmer {
     void advanceStart(long offset) {
         if (state.raiseStartOffset(offset)) {
             log.info("Incremented log start offset to {} for {}", offset, state.topicPartition);
+            LogMoment.LOG_START_RAISED.reach();
         }
     }
 
@@ -212,6 +216,7 @@ final class LogTrimmer {
         }
         state.invalidateReadsFrom(offset);
         state.marks().set(Mark.TRUNCATING);
+        LogMoment.TRUNCATION_BEGUN.reach();
         flush.truncateTo(offset);
         state.highWatermark = Math.min(state.highWatermark, offset);
         removeFromTheEnd(dropped, kept);
@@ -221,6 +226,7 @@ final class LogTrimmer {
         state.invalidateReadsFrom(offset);
         state.startOffset = Math.min(state.startOffset, offset);
         truncateEpochs(offset);
+        LogMoment.TRUNCATION_UNFLUSHED.reach();
         // The snapshot at the first segment of a tiered log stands for the remote records.
         long replayableFrom = Math.max(state.startOffset, before.first().baseOffset() - 1);
         producers.reload(replayableFrom, offset, environment.clock().wallMs());
@@ -237,6 +243,7 @@ final class LogTrimmer {
         flush.flushUpTo(offset);
         forceTruncation(segment);
         state.marks().clear(Mark.TRUNCATING);
+        LogMoment.TRUNCATION_FINISHED.reach();
         state.updateFirstUnstableOffset();
         flush.checkOffsets();
         Invariant.check(
@@ -257,6 +264,7 @@ final class LogTrimmer {
             }
             removed.remove(List.of(last));
             environment.disk().syncDirectory(state.directory);
+            LogMoment.TRUNCATION_REMOVED_SEGMENT.reach();
         }
     }
 
@@ -297,6 +305,7 @@ final class LogTrimmer {
         synchronized (epochFile) {
             // This also syncs the name of the snapshot.
             epochFile.write(epochs.entries());
+            LogMoment.REMOTE_STATE_WRITTEN.reach();
             begin(startOffset, localStartOffset, epochs);
         }
         state.tieredUpTo(new TieredOffset(localStartOffset - 1, epochs));
@@ -317,6 +326,7 @@ final class LogTrimmer {
         List<Segment> dropped = state.segments.all();
         state.truncations++;
         state.marks().set(Mark.TRUNCATING);
+        LogMoment.FULL_TRUNCATION_BEGUN.reach();
         // Remove the old segments first, because one of them may have the same name as the new
         // segment.
         if (state.hasRemoteRecords()) {
@@ -329,6 +339,7 @@ final class LogTrimmer {
         producers.restartAt(offset);
         // No old segment may reappear next to the new one after a crash.
         environment.disk().syncDirectory(state.directory);
+        LogMoment.FULL_TRUNCATION_EMPTIED.reach();
     }
 
     /// Creates the first segment at `offset`, after [#removeAll].

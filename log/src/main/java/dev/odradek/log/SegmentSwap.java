@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles.Suffix;
 import java.io.IOException;
@@ -65,6 +66,7 @@ final class SegmentSwap {
     void replace(List<Segment> replaced, List<Segment> cleaned) throws IOException {
         state.segmentsLock.checkHeld();
         Segment first = cleaned.getFirst();
+        LogMoment.SWAP_BEGINNING.reach();
         try {
             state.inventory.beforeRemoval(state.segments.replacing(replaced, cleaned).all());
             if (cleaned.size() == 1) {
@@ -79,6 +81,7 @@ final class SegmentSwap {
                 renameToSwap(cleaned.subList(1, cleaned.size()));
                 renameToSwap(List.of(first));
             }
+            LogMoment.SWAP_COMMITTED.reach();
             swap(cleaned, replaced);
             state.inventory.afterSwap();
         } catch (IOException e) {
@@ -120,6 +123,7 @@ final class SegmentSwap {
         } finally {
             state.lock.unlock();
         }
+        LogMoment.SWAP_ORIGINALS_REMOVED.reach();
         disk.syncDirectory(state.directory);
         state.lock.lock();
         try {

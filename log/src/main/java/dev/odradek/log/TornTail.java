@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.log.checkpoint.Mark;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
@@ -69,6 +70,7 @@ final class TornTail {
         torn = null;
         if (cutBytes > 0) {
             unforced.set(new Truncation(segment, cutBytes >= firstBatchBytes));
+            LogMoment.TORN_TAIL_CUT.reach();
             state.environment.scheduler().run(this::forceInBackground);
         }
     }

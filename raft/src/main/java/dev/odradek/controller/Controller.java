@@ -7,6 +7,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.ControllerMoment;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.partition.HandoverControl;
 import dev.odradek.controller.recovery.UncleanRecovery;
@@ -436,6 +437,7 @@ public final class Controller implements QuorumListener {
         claimedEpoch = STANDBY;
         tasks.stop();
         history.discardUncommitted();
+        ControllerMoment.CONTROLLER_DEACTIVATED.reach();
         limit.onDeactivated();
         balancer.onDeactivated();
         recovery.reset(STANDBY);
@@ -460,6 +462,7 @@ public final class Controller implements QuorumListener {
         sessions.reset(newest(), clock.monotonicMs());
         balancer.beforeActivation(sessions);
         handovers.activate();
+        ControllerMoment.CONTROLLER_ACTIVATING.reach();
         try {
             appendBatch(
                     Activation.records(

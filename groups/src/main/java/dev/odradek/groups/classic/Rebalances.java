@@ -1,5 +1,6 @@
 package dev.odradek.groups.classic;
 
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.wire.ErrorCode;
@@ -108,6 +109,7 @@ final class Rebalances {
             return;
         }
         group.beginGeneration(result.nowMs());
+        CoordinatorMoment.GENERATION_BEGUN.reach();
         if (group.isEmpty()) {
             result.appendWithoutReplay(ClassicRecords.group(group, Map.of()));
             return;

@@ -1,6 +1,7 @@
 package dev.odradek.groups.classic;
 
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.wire.ErrorCode;
@@ -99,6 +100,7 @@ public final class SyncGroup {
             rebalances.completePendingSyncs(group, ErrorCode.NONE, next);
             group.transitionTo(GroupState.STABLE, next.nowMs());
             onRebalanced.run();
+            CoordinatorMoment.REBALANCE_COMPLETED.reach();
         } else {
             group.members().forEach(member -> member.assignment(ClassicMember.NO_ASSIGNMENT));
             rebalances.completePendingSyncs(group, error, next);

@@ -1,6 +1,7 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.heartbeat.TopicsView;
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
@@ -73,6 +74,7 @@ final class Reconciliation {
             }
         }
         if (mayOwnAny(revoking)) {
+            CoordinatorMoment.PARTITIONS_REVOKING.reach();
             assigned.keySet().retainAll(current.assigned().keySet());
             return new CurrentAssignment(
                     current.epoch(),

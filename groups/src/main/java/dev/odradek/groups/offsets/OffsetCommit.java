@@ -1,5 +1,6 @@
 package dev.odradek.groups.offsets;
 
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PrivateTag;
@@ -126,6 +127,7 @@ final class OffsetCommit {
                 }
             }
         }
+        CoordinatorMoment.TRANSACTIONAL_OFFSETS_PENDING.reach();
         return response;
     }
 

@@ -110,8 +110,10 @@ public final class ShardCore<S extends CoordinatorShard> {
         this.committedUntil = committedUntil;
         undo.setRecording(true);
         if (committedUntil < logEndOffset) {
+            CoordinatorMoment.SHARD_LOADED_UNCOMMITTED.reach();
             awaitCommit(nowMs, List.of(), List.of());
         }
+        CoordinatorMoment.SHARD_LOADED.reach();
         execute(nowMs, (_, result) -> shard.onLoaded(result));
     }
 
@@ -243,6 +245,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         Invariant.check(isPending(), "a failed append was reported while nothing was pending");
         ErrorCode error = AppendErrors.toClient(cause);
         undo.revertTo(0);
+        CoordinatorMoment.SHARD_WRITE_REVERTED.reach();
         List<CoordinatorResult.Response<?>> responses = pendingResponses;
         List<CommitCallback> callbacks = pendingCallbacks;
         clearPending();
@@ -270,6 +273,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         if (!wasActive) {
             return;
         }
+        CoordinatorMoment.SHARD_UNLOADING.reach();
         var result = new CoordinatorResult(nowMs);
         try {
             shard.onUnloaded(result);
@@ -399,6 +403,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         long nextDeadlineMs = Long.MAX_VALUE;
         for (InFlight waiting : inFlight) {
             if (waiting.deadlineMs() <= nowMs) {
+                CoordinatorMoment.SHARD_COMMIT_OVERDUE.reach();
                 waiting.responses().forEach(response -> response.future().fail(TIMED_OUT));
                 waiting.responses().clear();
             } else {

@@ -3,6 +3,7 @@ package dev.odradek.groups.sharestate;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.heartbeat.TopicsView;
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.CoordinatorShard;
@@ -264,6 +265,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         if (neededFrom > 0) {
             result.whenCommitted((error, _) -> {
                 if (error == ErrorCode.NONE) {
+                    CoordinatorMoment.SHARE_STATE_PRUNING.reach();
                     discard.accept(neededFrom);
                 }
             });

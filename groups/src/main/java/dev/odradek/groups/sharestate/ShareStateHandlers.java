@@ -1,5 +1,6 @@
 package dev.odradek.groups.sharestate;
 
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.coordinator.ShareUpdateValue;
@@ -250,6 +251,7 @@ final class ShareStateHandlers {
         if (shard.isSnapshotDue(key)) {
             update.stateBatches(batches.stream().map(StateBatch::toUpdateBatch).toList());
             result.append(state.after(update).next(result.nowMs(), result.nowMs()).snapshot(key));
+            CoordinatorMoment.SHARE_SNAPSHOT_WRITING.reach();
         } else {
             update.stateBatches(
                     StateBatches.combine(List.of(), batches, update.startOffset()).stream()

@@ -4,6 +4,7 @@ import static dev.odradek.groups.transaction.TransactionMetadata.EPOCH_BUMP_SINC
 import static dev.odradek.groups.transaction.TransactionMetadata.NO_PRODUCER_ID;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardExecutor;
@@ -64,6 +65,7 @@ final class ForcedAborts {
             result.schedule(timeout, RETRY_MS);
         }
         if (isOpen) {
+            CoordinatorMoment.TRANSACTION_TIMED_OUT.reach();
             abort(timeout.transactionalId(), known, result);
         }
     }

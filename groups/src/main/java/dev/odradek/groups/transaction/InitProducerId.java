@@ -5,6 +5,7 @@ import static dev.odradek.groups.transaction.TransactionMetadata.NO_EPOCH;
 import static dev.odradek.groups.transaction.TransactionMetadata.NO_PRODUCER_ID;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardExecutor;
@@ -65,6 +66,7 @@ final class InitProducerId {
         } else if (isReplaced(request, known)) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (known.state() == TransactionState.ONGOING) {
+            CoordinatorMoment.TRANSACTION_FENCED.reach();
             aborts.abort(transactionalId, known, result);
             awaitCompletion(request, freshProducerId, future, result);
         } else if (isRetry(request, known)) {
@@ -80,6 +82,7 @@ final class InitProducerId {
             if (!known.isEpochExhausted()) {
                 short epoch = (short) (known.producerEpoch() + 1);
                 accept(request, known, epoch, lastEpoch, future, result);
+                CoordinatorMoment.PRODUCER_EPOCH_BUMPED.reach();
             } else if (freshProducerId == NO_PRODUCER_ID) {
                 allocateProducerId(request, future);
             } else {

@@ -3,6 +3,7 @@ package dev.odradek.groups.transaction;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.retry.ExponentialBackoff;
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardContext;
@@ -60,6 +61,7 @@ final class TransactionCompleter {
     /// because until then a failover could change the outcome.
     void prepare(String transactionalId, TransactionMetadata prepared, CoordinatorResult result) {
         transactions.put(transactionalId, prepared, result);
+        CoordinatorMoment.TRANSACTION_PREPARING.reach();
         result.whenCommitted((error, next) -> {
             if (error == ErrorCode.NONE) {
                 begin(transactionalId, prepared);
@@ -112,6 +114,7 @@ final class TransactionCompleter {
                 prepared,
                 transactionalId,
                 current);
+        CoordinatorMoment.MARKERS_SENDING.reach();
         cluster.writeMarkers(
                 new TransactionMarkers(
                         prepared.producerId(),
@@ -149,6 +152,7 @@ final class TransactionCompleter {
             complete(transactionalId, completion, result);
         } else if (!awaitsRetry && !completion.failed.isEmpty()) {
             result.schedule(new CompletionRetry(transactionalId), completion.backoff.onFailure());
+            CoordinatorMoment.MARKERS_INCOMPLETE.reach();
         }
     }
 
@@ -175,6 +179,7 @@ final class TransactionCompleter {
                 "the state of transactional ID %s changed before its transaction completed",
                 transactionalId);
         transactions.put(transactionalId, completion.prepared.completed(result.nowMs()), result);
+        CoordinatorMoment.TRANSACTION_COMPLETING.reach();
         result.cancel(new ForcedAborts.TransactionTimeout(transactionalId));
         result.whenCommitted((error, next) -> {
             if (error != ErrorCode.NONE) {

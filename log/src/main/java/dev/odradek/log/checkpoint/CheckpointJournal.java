@@ -3,6 +3,7 @@ package dev.odradek.log.checkpoint;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
 import dev.odradek.base.disk.FileStamp;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -105,6 +106,7 @@ public final class CheckpointJournal {
                         .putInt(content.length)
                         .putInt(LogStartCopy.crc(current, content))
                         .put(content);
+        LogMoment.JOURNAL_APPENDING.reach();
         try (DiskFile opened = disk.open(file, Disk.Access.WRITE)) {
             opened.write(bytes.flip(), position);
             opened.force(true);
@@ -125,6 +127,7 @@ public final class CheckpointJournal {
     /// Starts an empty journal after the checkpoint was rewritten.
     public void reopen() throws IOException {
         if (exists) {
+            LogMoment.JOURNAL_SUPERSEDED.reach();
             // Durably, because a later checkpoint might have the old stamp again.
             disk.delete(file);
             disk.syncDirectory(directory);

@@ -2,6 +2,7 @@ package dev.odradek.log.checkpoint;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.FileStamp;
+import dev.odradek.log.moment.LogMoment;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -80,6 +81,7 @@ public final class CleanShutdownMarker {
     /// Durably deletes the marker, so that a power failure cannot bring it back.
     public static void delete(Disk disk, Path logDirectory) throws IOException {
         if (disk.delete(logDirectory.resolve(FILE_NAME))) {
+            LogMoment.CLEAN_SHUTDOWN_MARKER_DELETED.reach();
             disk.syncDirectory(logDirectory);
         }
     }

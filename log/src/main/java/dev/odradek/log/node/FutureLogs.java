@@ -5,6 +5,7 @@ import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.node.LogDirectoryView.FutureLog;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
@@ -240,6 +241,7 @@ final class FutureLogs {
                 original.maintenance().freeze(false);
             }
         }
+        LogMoment.MOVE_SWAPPING.reach();
         return rename(original, from, future, to, summary);
     }
 
@@ -258,9 +260,11 @@ final class FutureLogs {
         try {
             renames.rename(old, deleteDirectory);
             blamedDirectory = to;
+            LogMoment.MOVE_SOURCE_RENAMED.reach();
             PartitionLog swapped = renameAndReopen(future, to, original.config(), summary);
             install(swapped, original);
             renames.deleteLater(original.config().retention().fileDeleteDelayMs(), deleteDirectory);
+            LogMoment.MOVE_SWAPPED.reach();
             return swapped;
         } catch (IOException e) {
             log.error(

@@ -10,6 +10,7 @@ import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.epoch.EpochEndOffset;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.segment.SegmentConfig;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
@@ -127,6 +128,7 @@ final class LogMove {
             return switch (stage) {
                 case COPYING -> {
                     stage = Stage.ANNOUNCED;
+                    LogMoment.MOVE_CAUGHT_UP.reach();
                     moves.announce(this);
                     yield FOLLOW_MS;
                 }

@@ -6,6 +6,7 @@ import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.index.CorruptIndexException;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.ReplayMark;
@@ -123,6 +124,7 @@ public final class LogRecovery {
         boolean isDurable = (scanned && makeDurable(endOffset)) || trust == Trust.CLEAN_STOP;
         lost.limitInventory(segments);
         if (plan.wasTruncating()) {
+            LogMoment.RECOVERY_FINISHING_TRUNCATION.reach();
             new Marks(disk, directory).clear(Mark.TRUNCATING);
         }
         return new RecoveredLog(
@@ -195,6 +197,7 @@ public final class LogRecovery {
             return endOffset;
         }
         if (!segments.isEmpty()) {
+            LogMoment.RECOVERY_RESTARTING_LOG.reach();
             request.beforeRepair().onRepair();
             log.warn(
                     "Deleting all segments of {} because its log end offset {} is below its log start offset {}",
@@ -288,6 +291,7 @@ public final class LogRecovery {
             SegmentRecovery.commitRebuild(segment);
         }
         if (cut != null) {
+            LogMoment.RECOVERY_CUT_LOG.reach();
             dropSegments(later, true);
         }
         return cut != null;
@@ -325,6 +329,7 @@ public final class LogRecovery {
                                 && (hasAbortIndex || !producers.hasOpenTransactions()));
         scannedBytes += segment.sizeBytes();
 
+        LogMoment.RECOVERY_REBUILT_INDEXES.reach();
         SegmentRecovery.commitRebuild(segment);
         if (!laterSnapshots.isEmpty()) {
             producers.snapshots().addAll(laterSnapshots);
@@ -438,6 +443,7 @@ public final class LogRecovery {
             // Sync the unflushed records that recovery has kept: they are served from now on, and
             // so must survive the next crash.
             PartitionMetadata.force(disk, directory, request.mayHideFailedWrites());
+            LogMoment.RECOVERY_FLUSHING.reach();
             forceFrom(request.recoveryPoint());
         }
         return trust == Trust.FLUSHED;

@@ -5,6 +5,7 @@ import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.Segment;
@@ -99,6 +100,7 @@ final class RecoveredEpochs {
                     epochsOnDisk,
                     corrected);
             epochs = corrected;
+            LogMoment.EPOCH_FILE_REFUTED.reach();
             // Treat the leader epoch checkpoint as lost if the corrected epochs do not reach back
             // to the log start offset, as when those of remote records are unknown.
             hasEpochFile = corrected.epochForOffset(startOffset) >= 0;

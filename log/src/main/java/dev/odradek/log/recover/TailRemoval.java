@@ -1,6 +1,7 @@
 package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.DiskFailureKind;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentRecovery;
 import java.io.IOException;
@@ -15,6 +16,7 @@ record TailRemoval(RecoveryRequest request, DamagedFiles damagedFiles, Cut cut) 
     void apply(Segment segment) throws IOException {
         long invalidBytes = cut.invalidBytes();
         if (invalidBytes == 0) {
+            LogMoment.RECOVERY_FOUND_GAP.reach();
             log.error(
                     "Segment {} ends at offset {}, but the next segment starts at {}; truncating"
                             + " the log at the gap",
@@ -25,6 +27,7 @@ record TailRemoval(RecoveryRequest request, DamagedFiles damagedFiles, Cut cut) 
         }
         boolean wasFlushed = cut.offset() < request.recoveryPoint();
         if (cut.savesBytes()) {
+            LogMoment.RECOVERY_SAVING_TAIL.reach();
             keepTail(wasFlushed);
         }
         if (wasFlushed) {

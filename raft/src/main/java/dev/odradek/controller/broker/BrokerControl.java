@@ -3,6 +3,7 @@ package dev.odradek.controller.broker;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.ControllerMoment;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ControllerContext;
@@ -92,11 +93,13 @@ public final class BrokerControl {
         sessions.touch(id, epoch, request.currentMetadataOffset(), !context.isLocal(), nowMs);
         if (state == BrokerControlState.SHUTDOWN_NOW) {
             sessions.expire(id);
+            ControllerMoment.SHUTDOWN_GRANTED.reach();
         }
         if (!lost.isEmpty()) {
             var online = new ArrayList<>(broker.directories());
             online.removeAll(lost);
             records.add(VersionedRecord.of(change(broker).logDirs(online), 2));
+            ControllerMoment.DIRECTORY_LOSS_RECORDED.reach();
         }
         var cordoned = request.cordonedLogDirs();
         if (view.version().isCordonedLogDirsSupported() && cordoned != null) {
@@ -209,6 +212,7 @@ public final class BrokerControl {
         var records = removeFromIsrs(view, broker.id());
         if (!broker.fenced()) {
             records.add(VersionedRecord.of(change(broker).fenced(FENCE), 0));
+            ControllerMoment.BROKER_FENCED.reach();
         }
         return records;
     }
@@ -223,6 +227,7 @@ public final class BrokerControl {
                         ClusterView.BrokerTransition.arrival(broker.id()),
                         view.index().leaderless(),
                         p -> p.leader() == NO_LEADER));
+        ControllerMoment.BROKER_UNFENCED.reach();
         return records;
     }
 
@@ -232,6 +237,7 @@ public final class BrokerControl {
         var records = removeFromIsrs(view, broker.id());
         if (!broker.inControlledShutdown()) {
             records.add(VersionedRecord.of(change(broker).inControlledShutdown(SHUT_DOWN), 1));
+            ControllerMoment.CONTROLLED_SHUTDOWN_BEGUN.reach();
         }
         return records;
     }

@@ -2,6 +2,7 @@ package dev.odradek.controller.broker;
 
 import dev.odradek.controller.config.ClusterMinIsr;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.ControllerMoment;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ControllerContext;
@@ -121,6 +122,7 @@ public final class RegistrationControl {
             Predicate<PartitionId> isSuspect =
                     wasClean ? _ -> false : suspects(view, existing, request);
             if (!wasClean) {
+                ControllerMoment.UNCLEAN_RESTART_REGISTERED.reach();
                 onUncleanRestart.accept(view, id, isSuspect);
             }
             records.addAll(cleanUp(view, id, isSuspect, request.logDirs()));

@@ -201,6 +201,7 @@ public final class PartitionChange {
         }
         if (!elr.equals(current.elr())) {
             record.eligibleLeaderReplicas(new ArrayList<>(elr));
+            ControllerMoment.ELR_CHANGED.reach();
         }
         // Without the ELR, the last member stays in the ISR, as long as it is a replica.
         if (isr.isEmpty() && !rules.isElrEnabled()) {
@@ -250,6 +251,7 @@ public final class PartitionChange {
             replicas = keptReplicas;
             removing = List.of();
             adding = List.of();
+            ControllerMoment.REASSIGNMENT_COMPLETED.reach();
         }
     }
 
@@ -300,6 +302,7 @@ public final class PartitionChange {
             return;
         }
         if (elr.contains(leader)) {
+            ControllerMoment.ELR_MEMBER_ELECTED.reach();
             isr = List.of(leader);
             // If `min.insync.replicas` has been lowered to 1, the new leader can commit records
             // alone. The other ELR members would lack those records, so the ELR is cleared.
@@ -308,6 +311,7 @@ public final class PartitionChange {
         record.leader(leader);
         if (choice instanceof LeaderChoice.Elect elected && elected.isUnclean()) {
             record.isr(new ArrayList<>(List.of(leader)));
+            ControllerMoment.UNCLEAN_LEADER_ELECTED.reach();
             if (current.leaderRecoveryState() != LeaderRecoveryState.RECOVERING) {
                 record.leaderRecoveryState(LeaderRecoveryState.RECOVERING.code());
             }

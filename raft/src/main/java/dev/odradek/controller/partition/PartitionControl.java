@@ -1,6 +1,7 @@
 package dev.odradek.controller.partition;
 
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.ControllerMoment;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.decision.LeaderFitness;
 import dev.odradek.controller.decision.PartitionChange;
@@ -117,6 +118,7 @@ public final class PartitionControl {
         if (isReady) {
             handovers.onReady(view, key, partition, change);
         } else if (!partition.isr().containsAll(wanted)) {
+            ControllerMoment.ISR_EXPANSION_ACCEPTED.reach();
             handovers.onIsrExpansion(view, topic, id, partition);
         }
         Optional<VersionedRecord> record = change.record();
@@ -126,6 +128,7 @@ public final class PartitionControl {
             partition = ImageDelta.changed(partition, changed);
             int leader = changed.leader();
             if (leader != brokerId && leader != PartitionRegistration.NO_LEADER_CHANGE) {
+                ControllerMoment.LEADER_REPLACED_ON_PROPOSAL.reach();
                 // The change completed a reassignment or a handover that moved the leadership.
                 return result.errorCode(ErrorCode.NEW_LEADER_ELECTED.code());
             }
@@ -178,6 +181,7 @@ public final class PartitionControl {
             BrokerRegistration broker = view.image().broker(member.getKey());
             long epoch = member.getValue();
             if (broker == null || !broker.isActive() || (epoch != -1 && epoch != broker.epoch())) {
+                ControllerMoment.INELIGIBLE_REPLICA_REJECTED.reach();
                 return ErrorCode.INELIGIBLE_REPLICA;
             }
         }

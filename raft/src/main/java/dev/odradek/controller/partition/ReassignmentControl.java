@@ -1,6 +1,7 @@
 package dev.odradek.controller.partition;
 
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.ControllerMoment;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.decision.PartitionChange;
 import dev.odradek.controller.spi.ApiError;
@@ -121,6 +122,7 @@ public final class ReassignmentControl {
                 .replicas(replicas, removing, adding)
                 .record()
                 .ifPresent(records::add);
+        ControllerMoment.REASSIGNMENT_BEGUN.reach();
         return ApiError.NONE;
     }
 
@@ -183,6 +185,7 @@ public final class ReassignmentControl {
                                 + " because it would require an unclean leader election.");
             }
         }
+        ControllerMoment.REASSIGNMENT_CANCELED.reach();
         if (adding.contains(partition.leader())) {
             // Only the leader has every record, so it is removed as by any other reassignment: once
             // an original replica is in sync, and has taken over.

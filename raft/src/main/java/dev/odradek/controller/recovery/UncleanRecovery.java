@@ -6,6 +6,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.controller.broker.HeartbeatHandler;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.ControllerMoment;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.decision.LeaderChoice;
 import dev.odradek.controller.decision.ReplicaLogs;
@@ -211,6 +212,7 @@ public final class UncleanRecovery implements ReplicaLogs, HeartbeatHandler {
         }
         LogComparison comparison = compare(image, id, ballot);
         if (comparison.logsDiffer()) {
+            ControllerMoment.LONGEST_LOG_ELECTED.reach();
             LOG.info(
                     "Electing broker {} as the leader of {} after comparing the ends of the logs: {}",
                     choice.leader(),

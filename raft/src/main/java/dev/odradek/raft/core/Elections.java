@@ -56,6 +56,7 @@ final class Elections {
                         && VoteRules.grants(state.role(), e.candidate(), upToDate, e.preVote());
         if (granted && !e.preVote()) {
             state.recordVote(e.candidate(), nowMs);
+            QuorumMoment.VOTE_GRANTED.reach();
         }
         effects.respond(e.replyTo(), new Effect.Response.Voted(granted));
     }

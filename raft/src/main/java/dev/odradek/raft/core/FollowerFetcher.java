@@ -168,6 +168,7 @@ final class FollowerFetcher {
         } else if (snapshot != null) {
             r = r.downloading(new Role.Download(snapshot, 0));
             effects.add(new Effect.BeginDownload(snapshot));
+            QuorumMoment.SNAPSHOT_DOWNLOAD_BEGUN.reach();
             // A leader without a high watermark has yet to commit a record after the snapshot.
             endAfterSnapshot = e.highWatermark() < 0 ? snapshot.offset() + 1 : e.highWatermark();
         } else {

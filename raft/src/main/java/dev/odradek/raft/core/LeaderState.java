@@ -246,6 +246,9 @@ final class LeaderState {
         if (byMajority <= epochStartOffset || byMajority <= highWatermark) {
             return false;
         }
+        if (highWatermark == UNKNOWN) {
+            QuorumMoment.EPOCH_START_COMMITTED.reach();
+        }
         highWatermark = byMajority;
         return true;
     }

@@ -169,6 +169,7 @@ final class QuorumState {
                 endOffset,
                 highWatermark);
         voters.truncate(endOffset);
+        QuorumMoment.METADATA_TRUNCATING.reach();
         effects.changeLog(new Effect.Truncate(endOffset));
     }
 
@@ -280,6 +281,7 @@ final class QuorumState {
                         epoch() + 1, local.key(), newBallot(), nowMs + randomElectionTimeoutMs());
         role = candidate;
         persist();
+        QuorumMoment.CANDIDACY_BEGUN.reach();
         notifyLeaderChange(-1);
         maybeWin(candidate, nowMs);
     }
@@ -305,6 +307,7 @@ final class QuorumState {
                         new PendingVoterChange(effects),
                         new AddressProbes(config, candidate.epoch(), requests, effects));
         persist();
+        QuorumMoment.QUORUM_ELECTION_WON.reach();
         notifyLeaderChange(startOffset);
         short kraftVersion = voters.lastKraftVersion();
         effects.add(
@@ -368,6 +371,7 @@ final class QuorumState {
                         others,
                         leader.state().successors(),
                         nowMs + randomElectionTimeoutMs());
+        QuorumMoment.QUORUM_LEADER_RESIGNED.reach();
         effects.add(
                 new Effect.ChangeLeader(ElectionState.NO_LEADER, leader.epoch(), List.of(), -1));
     }

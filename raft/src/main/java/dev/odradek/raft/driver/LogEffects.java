@@ -5,6 +5,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.time.Clock;
 import dev.odradek.raft.core.Effect;
+import dev.odradek.raft.core.QuorumMoment;
 import dev.odradek.raft.core.RaftEvent;
 import dev.odradek.raft.core.VoterHistory;
 import dev.odradek.raft.core.VoterSet;
@@ -81,6 +82,7 @@ final class LogEffects implements AutoCloseable {
         controlRecordsRead(baseOffset, records);
         accumulator.begin(e.epoch(), store.end().offset());
         events.accept(new RaftEvent.Appended(store.end().offset()));
+        QuorumMoment.EPOCH_START_APPENDED.reach();
         flush();
     }
 
@@ -223,10 +225,12 @@ final class LogEffects implements AutoCloseable {
                                         .formatted(id));
                 return;
             }
+            QuorumMoment.SNAPSHOT_DOWNLOADED.reach();
             store.replaceLogWith(id);
             history.clear();
             new VoterHistoryReader(store, history).readSnapshot();
             events.accept(new RaftEvent.SnapshotInstalled(id));
+            QuorumMoment.SNAPSHOT_INSTALLED.reach();
         }
     }
 

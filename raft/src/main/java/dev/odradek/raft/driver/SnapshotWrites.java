@@ -3,6 +3,7 @@ package dev.odradek.raft.driver;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
+import dev.odradek.raft.core.QuorumMoment;
 import dev.odradek.raft.core.RaftCore;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.record.OffsetAndEpoch;
@@ -84,9 +85,11 @@ final class SnapshotWrites implements AutoCloseable {
             for (List<VersionedRecord> batch : job.batches()) {
                 writer.append(batch);
             }
+            QuorumMoment.SNAPSHOT_FINISHING.reach();
             long sizeBytes = writer.finish();
             log.info("Wrote snapshot {} of {} bytes", job.id(), sizeBytes);
             loop.meters().snapshotWritten(sizeBytes);
+            QuorumMoment.SNAPSHOT_WRITTEN.reach();
         } catch (IOException | UncheckedIOException e) {
             loop.execute(() -> loop.fail(e));
             return;

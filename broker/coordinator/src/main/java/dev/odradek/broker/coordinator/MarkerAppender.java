@@ -8,6 +8,7 @@ import dev.odradek.broker.coordinator.TransactionGate.Admission;
 import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
@@ -84,6 +85,7 @@ public final class MarkerAppender {
         TopicPartition id = partition.topicPartition();
         var waiter = new StallAwareWaiter(loop, partition, written);
         if (id.topic().equals(InternalTopics.GROUP_OFFSETS)) {
+            CoordinatorMoment.OFFSETS_MARKER_WRITING.reach();
             waiter.giveUpOnStall(() -> {});
             groups.endTransaction(
                     id.partition(), end, error -> waiter.onComplete(toPartitionError(error)));

@@ -2,6 +2,7 @@ package dev.odradek.broker.repair;
 
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.partition.ReplicaMoment;
 import dev.odradek.broker.repair.OtherReplicas.Source;
 import dev.odradek.broker.repair.PatchDownload.Outcome;
 import dev.odradek.broker.repair.RepairResult.Failed;
@@ -79,6 +80,7 @@ final class LogCopying {
                 downloaded.range().offsets(),
                 log.directory());
         if (copy.add(downloaded, steps::isCanceled)) {
+            ReplicaMoment.REPAIR_COPIED_SEGMENT.reach();
             downloaded.close();
             nextSegment();
         } else {

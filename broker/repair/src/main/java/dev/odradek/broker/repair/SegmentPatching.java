@@ -3,6 +3,7 @@ package dev.odradek.broker.repair;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.config.setting.PartitionRange;
+import dev.odradek.broker.partition.ReplicaMoment;
 import dev.odradek.broker.repair.PatchDownload.Outcome;
 import dev.odradek.broker.repair.RepairResult.Failed;
 import dev.odradek.broker.repair.RepairResult.Obstacle;
@@ -63,6 +64,7 @@ final class SegmentPatching {
             install();
         } else {
             patches.add(segment.newPatch(segment.ranges().get(patches.size())));
+            ReplicaMoment.REPAIR_DOWNLOADING.reach();
             download(List.of());
         }
     }
@@ -125,6 +127,7 @@ final class SegmentPatching {
                 "the patches for %s do not cover exactly its damaged ranges %s",
                 segment.file(),
                 segment.ranges());
+        ReplicaMoment.REPAIR_INSTALLING.reach();
         if (!segment.install(patches, steps::isCanceled)) {
             end(new RepairResult.Unchanged());
             return;

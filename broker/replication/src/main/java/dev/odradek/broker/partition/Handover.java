@@ -146,12 +146,14 @@ final class Handover {
         // In this order, an append that does not see the flag is below the target.
         isHolding = true;
         targetOffset = records.logEndOffset();
+        ReplicaMoment.HANDOVER_HOLDING.reach();
     }
 
     private void cancel() {
         if (targetOffset != NONE) {
             targetOffset = NONE;
             isHolding = false;
+            ReplicaMoment.HANDOVER_CANCELED.reach();
         }
     }
 

@@ -215,6 +215,7 @@ final class PartitionLeader {
                 leading.isr(),
                 expanded,
                 records.topicPartition());
+        ReplicaMoment.ISR_EXPANSION_PROPOSED.reach();
         return change(
                 leading.with(leading.partitionEpoch(), leading.isr(), expanded),
                 expanded,
@@ -245,6 +246,7 @@ final class PartitionLeader {
                 leaderEnd,
                 records.highWatermark(),
                 followers);
+        ReplicaMoment.ISR_SHRINK_PROPOSED.reach();
         return change(leading, shrunk, false, records);
     }
 
@@ -260,6 +262,9 @@ final class PartitionLeader {
                         members,
                         handsOver);
         pending = proposal;
+        if (handsOver) {
+            ReplicaMoment.HANDOVER_READY.reach();
+        }
         outcomeUnknown = false;
         return new Change(proposal, leading);
     }
@@ -282,6 +287,7 @@ final class PartitionLeader {
                     return null;
                 }
                 pending = null;
+                ReplicaMoment.ISR_PROPOSAL_CONFIRMED.reach();
                 if (proposal.handsOver()) {
                     handover.onDeclined(result.partitionEpoch());
                 }
@@ -296,6 +302,7 @@ final class PartitionLeader {
             // applied the change or ever will.
             case INELIGIBLE_REPLICA, OPERATION_NOT_ATTEMPTED -> {
                 pending = null;
+                ReplicaMoment.ISR_PROPOSAL_REJECTED.reach();
                 handover.prepare(leading, leading.isr(), records);
                 return leading.with(leading.partitionEpoch(), leading.isr(), leading.isr());
             }
@@ -308,6 +315,7 @@ final class PartitionLeader {
                     INVALID_REQUEST,
                     NEW_LEADER_ELECTED -> {
                 outcomeUnknown = true;
+                ReplicaMoment.ISR_PROPOSAL_IN_DOUBT.reach();
                 return null;
             }
             default -> {

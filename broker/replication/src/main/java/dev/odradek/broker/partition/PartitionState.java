@@ -208,6 +208,7 @@ final class PartitionState {
         if (!isLeader()) {
             leaderSinceEpoch = registration.leaderEpoch();
             initialCopy.onComplete();
+            ReplicaMoment.LEADERSHIP_TAKEN.reach();
         }
         log.assignEpoch(registration.leaderEpoch(), log.logEndOffset());
         Leading leading = leader.begin(registration, log);
@@ -233,6 +234,9 @@ final class PartitionState {
     @GuardedBy("lock")
     private Completed stepDown(int epoch, int leaderId, ErrorCode error) {
         pendingElection = null;
+        if (isLeader()) {
+            ReplicaMoment.LEADERSHIP_LOST.reach();
+        }
         leader.end();
         transitionTo(new Following(epoch, leaderId));
         writeLock.wakeWaiters();

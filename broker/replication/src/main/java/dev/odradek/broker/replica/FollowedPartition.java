@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteLookups.LogState;
+import dev.odradek.broker.partition.ReplicaMoment;
 import dev.odradek.broker.replica.TruncationGuard.BatchId;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.DirectoryIo;
@@ -157,6 +158,7 @@ final class FollowedPartition {
     boolean flush() {
         PartitionLog copy = partition.log();
         copy.maintenance().flush();
+        ReplicaMoment.REASSIGNED_COPY_FLUSHED.reach();
         return copy.recoveryPoint() >= copy.logEndOffset();
     }
 
@@ -380,6 +382,7 @@ final class FollowedPartition {
                             if (offset == before && guard.areEpochsRefuted()) {
                                 return !wasRefuted;
                             }
+                            ReplicaMoment.DIVERGENCE_FOUND.reach();
                             log.info(
                                     "Truncating to offset {} from {} in partition {}: the log"
                                             + " diverged from the leader, whose epoch {} ends"
@@ -433,6 +436,7 @@ final class FollowedPartition {
                                     leaderStart,
                                     leaderEnd);
                             if (end < leaderStart) {
+                                ReplicaMoment.FOLLOWER_BEHIND_LOG_START.reach();
                                 followed.truncateFullyAndStartAt(leaderStart);
                                 return true;
                             }
@@ -454,6 +458,7 @@ final class FollowedPartition {
                                     followed.topicPartition(),
                                     followed.logStartOffset(),
                                     leaderId);
+                            ReplicaMoment.COMPACTED_COPY_RESTARTING.reach();
                             followed.truncateFullyAndStartAt(followed.logStartOffset());
                             return true;
                         });

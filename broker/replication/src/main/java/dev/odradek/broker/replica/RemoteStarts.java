@@ -5,6 +5,7 @@ import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.RemoteLookups;
+import dev.odradek.broker.partition.ReplicaMoment;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.replica.LeaderOffsetLookup.Offsets;
 import dev.odradek.log.OffsetForTime;
@@ -184,6 +185,7 @@ final class RemoteStarts {
                             onFailure(partition, reason);
                         });
         downloads.put(partition, download);
+        ReplicaMoment.REMOTE_STATE_DOWNLOADING.reach();
         download.start();
     }
 

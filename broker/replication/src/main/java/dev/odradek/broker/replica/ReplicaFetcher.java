@@ -8,6 +8,7 @@ import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.ReplicaMoment;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.peer.PeerChannel;
@@ -265,6 +266,7 @@ final class ReplicaFetcher
     /// watermark and log start offset are applied, because an incremental fetch reports each change
     /// only once.
     private void onStaleResponse(FollowedPartition partition, PartitionData data) {
+        ReplicaMoment.STALE_FETCH_RESPONSE_DROPPED.reach();
         if (partition.canAdoptOffsets(data)) {
             appends.add(partition, new Part(data, Unpooled.EMPTY_BUFFER, null), true);
         } else {

@@ -2,6 +2,7 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.ReplicaMoment;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
@@ -124,6 +125,7 @@ final class TruncationGuard {
                 || followed.config().replicas().uncleanLeaderElection()) {
             return followed.truncateTo(offset);
         }
+        ReplicaMoment.COMMITTED_RECORDS_DISPUTED.reach();
         boolean changed = followed.setAsideFrom(offset);
         log.error(
                 "Truncated the committed offsets {} to {} of {}, because its leader, broker {}, reports that it lacks them. Unless an unclean election explains that, check the leader's disk. The removed records are in the .damaged files of {}",
@@ -139,6 +141,7 @@ final class TruncationGuard {
     private void refute(long offset) {
         if (!areEpochsRefuted) {
             areEpochsRefuted = true;
+            ReplicaMoment.DIVERGENCE_REFUTED.reach();
             log.error(
                     "Ignoring the divergence at offset {} of {} that its leader, broker {}, reports, because both logs have the same records there. The leader-epoch-checkpoint of one of them is wrong; replace that replica. Replication continues",
                     offset,

@@ -5,6 +5,7 @@ import dev.odradek.broker.client.RequestFailedException;
 import dev.odradek.broker.coordinator.MarkerSender;
 import dev.odradek.broker.coordinator.TransactionEnd;
 import dev.odradek.broker.coordinator.hanging.HangingRules.Verdict;
+import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.transaction.TransactionMarkers;
 import dev.odradek.log.ActiveProducer;
 import dev.odradek.wire.ErrorCode;
@@ -270,6 +271,7 @@ final class Resolution {
         if (!fencedProducers.add(view.producerId())) {
             return CompletableFuture.allOf();
         }
+        CoordinatorMoment.HANGING_PRODUCER_FENCING.reach();
         // Query the coordinator again before fencing the producer. The search for markers took a
         // while, and fencing would abort a new transaction that the producer has begun meanwhile.
         return inquiry.coordinatorsOf(Set.of(view.producerId()))
@@ -292,6 +294,7 @@ final class Resolution {
             // the same producer epoch.
             coordinatorEpoch = Math.max(coordinatorEpoch, evidenceOf(open).coordinatorEpoch());
         }
+        CoordinatorMoment.HANGING_TRANSACTION_ENDING.reach();
         markers.accept(
                 open,
                 new TransactionEnd(

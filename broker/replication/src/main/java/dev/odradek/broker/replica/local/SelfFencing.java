@@ -8,6 +8,7 @@ import dev.odradek.broker.node.DirectoryStalls;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.ReplicaMoment;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
@@ -103,6 +104,7 @@ public final class SelfFencing {
     private void fence(Path cause) {
         fencings++;
         lifecycle.wantFence(true);
+        ReplicaMoment.BROKER_FENCING_ITSELF.reach();
         node.listeners().suspend(ListenerRole.BROKER);
         log.error(
                 "Broker {} is fencing itself and disconnecting its clients because {} has been"

@@ -169,6 +169,7 @@ final class Deletions {
         if (listed.state() == SegmentState.DELETE_STARTED) {
             deleteObjects(deletion);
         } else if (deletion.isWanted.getAsBoolean()) {
+            TierMoment.REMOTE_DELETION_RECORDING.reach();
             CompletableFuture<Void> record = context.record(listed, SegmentState.DELETE_STARTED);
             startRecords.add(record);
             afterRecord(deletion, record, () -> deleteObjects(deletion));
@@ -188,6 +189,7 @@ final class Deletions {
         }
         RemoteSegment segment = context.changed(deletion.segment, SegmentState.DELETE_STARTED);
         context.metrics().mark(segment, Traffic.REMOTE_DELETES, 1);
+        TierMoment.REMOTE_OBJECTS_DELETING.reach();
         context.deletes()
                 .call(
                         segment,
@@ -216,6 +218,7 @@ final class Deletions {
         } else if (listed == null) {
             remove(deletion);
         } else {
+            TierMoment.REMOTE_OBJECTS_DELETED.reach();
             afterRecord(
                     deletion,
                     context.record(listed, SegmentState.DELETE_FINISHED),

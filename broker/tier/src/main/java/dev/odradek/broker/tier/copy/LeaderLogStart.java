@@ -117,6 +117,7 @@ final class LeaderLogStart {
         long waitedMs = context.clock().monotonicMs() - sinceMs;
         if (term.replica().lowWatermark() >= offset
                 || waitedMs / 2 >= context.settings().replicaLagMaxMs()) {
+            TierMoment.REMOTE_LOG_START_SECURED.reach();
             next.run();
         } else {
             context.queue()

@@ -83,6 +83,7 @@ final class SegmentCopy {
             return;
         }
         confirmedAtMs = context.clock().monotonicMs();
+        TierMoment.COPY_START_RECORDING.reach();
         context.queue()
                 .await(
                         context.catalog().record(segment),
@@ -106,6 +107,7 @@ final class SegmentCopy {
         context.metrics().mark(started, Traffic.REMOTE_COPIES, 1);
         // The deletion of a copy that fails its verification needs the custom metadata too.
         var uploaded = new AtomicReference<>(started);
+        TierMoment.COPY_UPLOADING.reach();
         context.copies()
                 .call(
                         started,
@@ -134,6 +136,7 @@ final class SegmentCopy {
     private void onUploaded(RemoteSegment copy) {
         release();
         segment = copy;
+        TierMoment.COPY_UPLOADED.reach();
         CustomMetadata metadata = copy.customMetadata();
         int maxBytes = context.settings().customMetadataMaxBytes();
         if (metadata != null && metadata.sizeBytes() > maxBytes) {
@@ -189,6 +192,7 @@ final class SegmentCopy {
     }
 
     private void retryFinish() {
+        TierMoment.COPY_FINISH_IN_DOUBT.reach();
         context.queue().schedule(context.queue().delayMs(backoff), this::finish);
     }
 
@@ -202,6 +206,7 @@ final class SegmentCopy {
             case COPY_FINISHED -> {
                 log.info("Copied {} to remote storage, {} bytes", segment, segment.sizeBytes());
                 context.metrics().mark(segment, Traffic.REMOTE_COPY_BYTES, segment.sizeBytes());
+                TierMoment.COPY_CONFIRMED.reach();
                 end(Outcome.FINISHED);
             }
             // The deletion may have preceded the end of the upload.
@@ -229,6 +234,7 @@ final class SegmentCopy {
     }
 
     private void discard() {
+        TierMoment.COPY_DISCARDED.reach();
         term.work().deletions().discard(segment, true);
         end(Outcome.FAILED);
     }
