@@ -10,13 +10,15 @@ import java.util.random.RandomGenerator;
 /// not block.
 ///
 /// A call waits out a stall before it takes effect, and waits for its latency afterward. A slow
-/// flush therefore does not cover data that is written while it runs.
+/// flush therefore does not cover data that is written while it runs. The normal time of a flush
+/// passes partly before it takes effect, so a power failure during the flush can lose its data.
 public final class SimDevice {
     private final SimTasks tasks;
     private final RandomGenerator random;
     private final List<StartedTask> stalledTasks = new ArrayList<>();
     private long callMs;
     private long flushMs;
+    private long normalFlushNanos;
     private boolean isStalled;
 
     SimDevice(SimTasks tasks, RandomGenerator random) {
@@ -24,7 +26,12 @@ public final class SimDevice {
         this.random = random;
     }
 
-    /// Sets the mean latencies. Each call takes between 0.5 and 1.5 times the mean.
+    /// Sets the mean time of a flush while the device is healthy. The default is 0.
+    public void normalFlushNanos(long meanNanos) {
+        normalFlushNanos = meanNanos;
+    }
+
+    /// Sets the mean additional latencies. Each call takes between 0.5 and 1.5 times the mean.
     ///
     /// @param meanCallMs the mean latency of writes, cold reads, and metadata calls such as open
     ///   and rename
@@ -33,7 +40,7 @@ public final class SimDevice {
         flushMs = meanFlushMs;
     }
 
-    /// Removes the latencies.
+    /// Removes the additional latencies.
     public void speedUp() {
         slowDown(0, 0);
     }
@@ -49,14 +56,22 @@ public final class SimDevice {
         stalledTasks.clear();
     }
 
-    void awaitStall(StartedTask task) {
+    void beforeCall(StartedTask task, DiskCall call) {
+        awaitHalfOfFlush(task, call);
         while (isStalled) {
             stalledTasks.add(task);
             task.sleep();
         }
     }
 
-    void awaitLatency(StartedTask task, DiskCall call) {
+    private void awaitHalfOfFlush(StartedTask task, DiskCall call) {
+        if (call.isFlush() && normalFlushNanos > 0) {
+            tasks.block(task, () -> false, random.nextLong(normalFlushNanos));
+        }
+    }
+
+    void afterCall(StartedTask task, DiskCall call) {
+        awaitHalfOfFlush(task, call);
         long meanNanos = TimeUnit.MILLISECONDS.toNanos(call.isFlush() ? flushMs : callMs);
         if (meanNanos > 0) {
             tasks.block(task, () -> false, meanNanos / 2 + random.nextLong(meanNanos));

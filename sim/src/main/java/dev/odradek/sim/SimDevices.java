@@ -52,7 +52,7 @@ final class SimDevices {
         }
         SimDevice device = task.canBlock() ? deviceOf(path) : null;
         if (device != null) {
-            device.awaitStall(task);
+            device.beforeCall(task, call);
         }
     }
 
@@ -61,7 +61,7 @@ final class SimDevices {
         if (task != null && task.canBlock()) {
             SimDevice device = deviceOf(path);
             if (device != null) {
-                device.awaitLatency(task, call);
+                device.afterCall(task, call);
             }
         }
     }

@@ -94,6 +94,24 @@ class SimDeviceTest {
         assertThat(clock.monotonicMs()).isBetween(50L, 150L);
     }
 
+    @Test
+    void normalFlushTakesEffectOnlyAfterSomeTime() {
+        device.normalFlushNanos(10_000_000);
+        List<Long> effectNanos = new ArrayList<>();
+        machine.disk().onCall((_, _) -> effectNanos.add(clock.nanoTime()));
+        long startNanos = clock.nanoTime();
+        process.queue("queue", 10)
+                .execute(() -> {
+                    flush(SLOW);
+                    note("flushed");
+                });
+
+        tasks.runUntil(() -> !events.isEmpty(), 1_000);
+
+        assertThat(effectNanos.getLast()).isStrictlyBetween(startNanos, clock.nanoTime());
+        assertThat(clock.nanoTime() - startNanos).isLessThan(20_000_000);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void blockedTaskKeepsItsLocks(boolean isMonitor) {
