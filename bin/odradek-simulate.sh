@@ -2,9 +2,11 @@
 # Runs the production code in simulated clusters with random faults. Runs consecutive seeds on all cores, and stops at the
 # first seed that violates an invariant.
 #
-#   bin/odradek-simulate.sh FROM COUNT [BROKERS]    full clusters of at most BROKERS brokers (default: 5)
-#   bin/odradek-simulate.sh --all FROM COUNT        any combination of the features below; lists the pairs of features
-#                                                   and faults that never occurred together
+#   bin/odradek-simulate.sh FROM COUNT [BROKERS]    short runs with one or two features, in which faults follow events;
+#                                                   at most BROKERS brokers (default: 5)
+#   bin/odradek-simulate.sh --all FROM COUNT        long runs with any combination of the features below
+#   bin/odradek-simulate.sh --plain FROM COUNT [BROKERS]
+#                                                   long runs with only producers, consumers and an operator
 #   bin/odradek-simulate.sh --transactions FROM COUNT [BROKERS]
 #                                                   the same with transactional clients
 #   bin/odradek-simulate.sh --groups FROM COUNT [BROKERS]
@@ -37,7 +39,13 @@
 # FROM is the first seed. COUNT is a number of seeds, or a duration such as 90s, 10m or 2h.
 # The last three forms are described in sim/planted-bugs.md.
 #
-# SIMULATE_OPTS=-Dtrace=true prints the events of a seed; -Dall=true continues after a failed seed.
+# Options for clusters, before FROM:
+#   --with A,B       adds ingredients to each seed: traits, moments to strike at, or settings as name=value
+#   --only A,B       leaves out all other ingredients, including kinds of fault; a failed seed is shrunk to such a list
+#   --min-faults N   fails unless at least N faults have followed each moment
+#
+# SIMULATE_OPTS=-Dtrace=true prints the events of a seed; -Dall=true continues after a failed seed; -Dshrink=N spends
+# up to N runs on shrinking a failed seed (default: 150, or 0 for a single seed).
 # See docs/internals/testing.md.
 # Requires a build with compiled tests: mvn -q package -DskipTests
 set -euo pipefail
@@ -58,7 +66,7 @@ source bin/odradek-jdk.sh
 jdk=$(odradek_find_jdk 2>&1) || { echo "$jdk"; exit 1; }
 module=cluster-simulation
 package=dev.odradek.broker.simulation
-main=SimulateClusters
+main=sweep.SimulateClusters
 bugs=planted.PlantedClusterBugsTest
 case ${1:-} in
     --quorum)
@@ -68,12 +76,18 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --all | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --registry | --legacy | --mirror | --losses | --damage | --tiering | --balancer | --impairments)
+    --all | --plain | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --registry | --legacy | --mirror | --losses | --damage | --tiering | --balancer | --impairments)
         SIMULATE_OPTS="-Dpreset=${1#--} ${SIMULATE_OPTS:-}"
         shift
         ;;
 esac
-if [ $# -lt 2 ] && [ "${1:-}" != --bugs ]; then
+options=()
+while [[ $# -ge 2 && $module = cluster-simulation && $1 =~ ^--(with|only|min-faults)$ ]]; do
+    name=${1#--}
+    options+=("-D${name/-/.}=$2")
+    shift 2
+done
+if [[ ${1:-} != --bugs && ($# -lt 2 || $1 = --*) ]]; then
     odradek_usage bin/odradek-simulate.sh >&2
     exit 2
 fi
@@ -111,4 +125,4 @@ odradek_jdk_workaround "$jdk"
 # shellcheck disable=SC2086
 exec "$jdk/bin/java" ${workaround:+"$workaround"} ${jvm[@]+"${jvm[@]}"} --enable-native-access=ALL-UNNAMED \
     --add-opens=java.base/java.lang=ALL-UNNAMED \
-    ${SIMULATE_OPTS:-} ${agent[@]+"${agent[@]}"} -cp "$classes:broker/target/lib/*" "$package.$main" "$@"
+    ${SIMULATE_OPTS:-} ${options[@]+"${options[@]}"} ${agent[@]+"${agent[@]}"} -cp "$classes:broker/target/lib/*" "$package.$main" "$@"

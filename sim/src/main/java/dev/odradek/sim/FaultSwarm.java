@@ -17,6 +17,7 @@ import java.util.random.RandomGenerator;
 /// are drawn once per run, so that each seed tests a different mix.
 public final class FaultSwarm {
     private static final long CALLS_TO_CRASH_MAX = 40;
+    private static final long CALLS_TO_STRIKE_MAX = 5;
     private static final long JUMP_MS_MAX = 3_600_000;
     private static final Path ROOT = Path.of("/");
     private static final long CALL_MS_MAX = 30;
@@ -33,11 +34,13 @@ public final class FaultSwarm {
     private List<SimMachine> clientMachines = List.of();
     private final RandomGenerator random;
     private final TaskQueue queue;
+    private final Set<FaultKind> possible;
     private final List<FaultKind> kinds;
     private final Set<FaultKind> injected = EnumSet.noneOf(FaultKind.class);
     private final Map<FaultKind, Predicate<SimMachine>> delegates = new EnumMap<>(FaultKind.class);
     private double meanGapMs;
-    private final double meanDurationMs;
+    private double meanDurationMs;
+    private Predicate<FaultKind> isWanted = _ -> true;
     private boolean healed;
 
     private Consumer<String> notes = _ -> {};
@@ -71,6 +74,7 @@ public final class FaultSwarm {
         this.network = network;
         this.machines = List.copyOf(machines);
         this.nodes = nodes;
+        this.possible = Set.copyOf(possible);
         this.random = random;
         this.queue = tasks.queue("faults", Integer.MAX_VALUE);
         Set<FaultKind> drawn = EnumSet.noneOf(FaultKind.class);
@@ -130,6 +134,17 @@ public final class FaultSwarm {
         meanGapMs = Math.min(meanGapMs, meanGapMsMax);
     }
 
+    /// Makes faults more frequent and shorter by a factor, for a run with shorter timeouts.
+    public void speedUp(int factor) {
+        meanGapMs /= factor;
+        meanDurationMs /= factor;
+    }
+
+    /// Skips each later fault of the timer or of [#strike] whose kind `filter` rejects.
+    public void filter(Predicate<FaultKind> filter) {
+        isWanted = filter;
+    }
+
     public void begin() {
         if (!kinds.isEmpty()) {
             next();
@@ -168,13 +183,32 @@ public final class FaultSwarm {
 
     private void inject(FaultKind kind) {
         SimMachine victim = machines.get(random.nextInt(machines.size()));
+        boolean _ = offer(kind, victim, CALLS_TO_CRASH_MAX);
+    }
+
+    /// Injects a fault now, in addition to those of the timer. A crash or an error in a disk call
+    /// hits one of the very next calls.
+    ///
+    /// @return false if the run does not allow the kind, or its delegate has declined
+    public boolean strike(FaultKind kind, SimMachine victim) {
+        return possible.contains(kind) && offer(kind, victim, CALLS_TO_STRIKE_MAX);
+    }
+
+    private boolean offer(FaultKind kind, SimMachine victim, long callsMax) {
+        if (!isWanted.test(kind)) {
+            return false;
+        }
         Predicate<SimMachine> delegate = delegates.get(kind);
         if (delegate == null) {
-            inject(kind, victim);
-        } else if (delegate.test(victim)) {
-            note(kind, victim);
-            recoverLater(victim);
+            inject(kind, victim, callsMax);
+            return true;
         }
+        if (!delegate.test(victim)) {
+            return false;
+        }
+        note(kind, victim);
+        recoverLater(victim);
+        return true;
     }
 
     private void note(FaultKind kind, SimMachine victim) {
@@ -184,6 +218,10 @@ public final class FaultSwarm {
 
     /// Injects one more fault now, without its delegate.
     public void inject(FaultKind kind, SimMachine victim) {
+        inject(kind, victim, CALLS_TO_CRASH_MAX);
+    }
+
+    private void inject(FaultKind kind, SimMachine victim, long callsMax) {
         note(kind, victim);
         switch (kind) {
             case KILL -> {
@@ -192,7 +230,7 @@ public final class FaultSwarm {
             }
             case CRASH_IN_CALL -> {
                 if (victim.isRunning()) {
-                    victim.disk().crashIn(random.nextLong(1, CALLS_TO_CRASH_MAX));
+                    victim.disk().crashIn(random.nextLong(1, callsMax));
                 }
                 recoverLater(victim);
             }
@@ -208,7 +246,7 @@ public final class FaultSwarm {
                         .fail(
                                 calls[random.nextInt(calls.length)],
                                 _ -> true,
-                                random.nextInt(1, (int) CALLS_TO_CRASH_MAX),
+                                random.nextInt(1, (int) callsMax),
                                 DiskError.INPUT_OUTPUT);
                 recoverLater(victim);
             }

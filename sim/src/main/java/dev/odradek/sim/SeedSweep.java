@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /// Runs a simulation with consecutive seeds on all processors, for `bin/odradek-simulate.sh`. It
 /// stops at the first failure, unless `-Dall=true` is set.
@@ -31,12 +32,21 @@ public final class SeedSweep {
         this.nanosMax = isCount ? Long.MAX_VALUE : Duration.parse("PT" + extent).toNanos();
     }
 
+    /// Like [#run(LongConsumer, LongFunction, Supplier)], without a report.
+    public boolean run(LongConsumer simulation, LongFunction<String> command)
+            throws InterruptedException {
+        return run(simulation, command, List::of);
+    }
+
     /// Prints each failure, and then a summary.
     ///
     /// @param simulation runs one seed, and throws if it fails
     /// @param command returns the command that repeats a seed
+    /// @param report returns what the seeds have tested; it is omitted for a single seed, and if a
+    ///   failure has ended the sweep
     /// @return whether all seeds passed
-    public boolean run(LongConsumer simulation, LongFunction<String> command)
+    public boolean run(
+            LongConsumer simulation, LongFunction<String> command, Supplier<List<String>> report)
             throws InterruptedException {
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
@@ -45,13 +55,22 @@ public final class SeedSweep {
         for (Thread worker : workers) {
             await(worker);
         }
-        exemptions.shares().forEach(share -> System.out.println("Exemption in " + share));
+        if (finished.get() > 1 && (continuesAfterFailure || failures.get() == 0)) {
+            exemptions.lines().forEach(System.out::println);
+            report.get().forEach(System.out::println);
+        }
         System.out.printf(
-                "Seeds %d to %d: %s%n",
+                "Seeds %d to %d, %d ms of CPU time each: %s%n",
                 first,
                 first + finished.get() - 1,
+                cpuTime().toMillis() / Math.max(1, finished.get()),
                 failures.get() == 0 ? "no violation" : failures.get() + " failed");
         return failures.get() == 0;
+    }
+
+    /// Includes the compiler and the collector.
+    private static Duration cpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
     /// Waits for a worker, and reports a seed that does not end.
@@ -75,18 +94,18 @@ public final class SeedSweep {
             try {
                 exemptions.run(() -> simulation.accept(seed));
             } catch (Throwable e) {
-                report(seed, e, command.apply(seed));
+                report(seed, e);
+                System.out.printf("Repeat seed %d with: %s%n", seed, command.apply(seed));
             }
             finished.incrementAndGet();
         }
     }
 
-    private synchronized void report(long seed, Throwable failure, String command) {
+    private synchronized void report(long seed, Throwable failure) {
         failures.incrementAndGet();
         System.out.printf("Seed %d: %s%n", seed, failure);
         if (!continuesAfterFailure) {
             failure.printStackTrace(System.out);
         }
-        System.out.println("Repeat with: " + command);
     }
 }

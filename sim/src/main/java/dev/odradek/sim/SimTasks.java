@@ -104,6 +104,12 @@ public final class SimTasks implements Tasks {
         return steps;
     }
 
+    /// Returns whether the caller runs in a task of the process.
+    public boolean isInTaskOf(SimProcess process) {
+        StartedTask task = runner.running();
+        return task != null && task.lane.process.equals(process);
+    }
+
     /// Ends the tasks that are still blocked, and their processes. A simulation that has slowed a
     /// [SimDevice] must call this last, or its threads leak.
     public void endBlockedTasks() {

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ExemptionCountsTest {
     @Test
-    void countsEachSeedOnce() {
+    void countsChecksAndSeeds() {
         var counts = new ExemptionCounts();
         Exemption exemption = Exemption.PERMITTED_LOSS;
 
@@ -16,6 +16,7 @@ class ExemptionCountsTest {
         });
         counts.run(() -> exemption.appliesIf(false));
 
-        assertThat(counts.shares()).containsExactly(" 50.0% of the seeds: PERMITTED_LOSS");
+        assertThat(counts.lines())
+                .containsExactly("Exemption PERMITTED_LOSS: 2 checks, in 50.0% of the seeds");
     }
 }

@@ -2,17 +2,20 @@ package dev.odradek.broker.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.check.Moment;
 import dev.odradek.broker.simulation.cluster.ClientEvent;
 import dev.odradek.broker.simulation.cluster.EventCounts;
 import dev.odradek.broker.simulation.cluster.PipelineEvent;
 import dev.odradek.broker.simulation.cluster.Preset;
+import dev.odradek.broker.simulation.cluster.Recipe;
 import dev.odradek.broker.simulation.cluster.Trait;
+import dev.odradek.broker.simulation.fault.MomentCounts;
+import dev.odradek.broker.simulation.fault.Moments;
 import dev.odradek.broker.simulation.workload.balancer.BalancerEvent;
 import dev.odradek.broker.simulation.workload.mirror.MirrorEvent;
 import dev.odradek.broker.simulation.workload.tier.TierEvent;
-import dev.odradek.sim.FaultKind;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.sim.Seeds;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +29,42 @@ class ClusterSimulationTest {
     @ParameterizedTest
     @EnumSource
     void everySeedKeepsInvariantsAndMakesProgress(Preset preset) {
-        Seeds.forEach(preset == Preset.ALL ? 8 : 1, seed -> ClusterRun.completed(preset, seed));
+        int seeds =
+                switch (preset) {
+                    case DEFAULT -> 60;
+                    case ALL -> 4;
+                    default -> 1;
+                };
+        Seeds.forEach(seeds, seed -> ClusterRun.completed(preset, seed));
+    }
+
+    @Test
+    void runsTheSameWithOnlyTheIngredientsThatItHasUsed() {
+        for (long seed = 1; seed <= 10; seed++) {
+            var recipe = new Recipe(Preset.DEFAULT, seed);
+            ClusterRun drawn = ClusterRun.completed(recipe);
+
+            assertThat(ClusterRun.completed(recipe.withOnly(drawn.ingredients())).traceHash())
+                    .as(recipe.command())
+                    .isEqualTo(drawn.traceHash());
+        }
+    }
+
+    @Test
+    void faultsFollowOnlyTheNamedMoment() {
+        Moment moment = LogMoment.SEGMENT_ROLLED;
+        List<String> ingredients =
+                List.of("SMALL_SEGMENTS", "STRIKES", "KILL", "PAUSE", moment.name());
+        var counts = new MomentCounts();
+        for (long seed = 1; seed <= 10; seed++) {
+            counts.add(
+                    ClusterRun.completed(new Recipe(Preset.DEFAULT, seed).withOnly(ingredients))
+                            .moments());
+        }
+
+        assertThat(Moments.ALL)
+                .filteredOn(each -> counts.strikes(each) > 0)
+                .containsExactly(moment);
     }
 
     @Test
@@ -117,7 +155,7 @@ class ClusterSimulationTest {
                                 Trait.TIERING)
                         .findFirst()
                         .orElseThrow();
-        Process other = SimulateClusters.startHashing(Preset.ALL, seed);
+        Process other = TraceHash.start(Preset.ALL, seed);
         try {
             long hash = ClusterRun.completed(Preset.ALL, seed).traceHash();
 
@@ -133,19 +171,10 @@ class ClusterSimulationTest {
                 .isEqualTo(ClusterRun.completed(Preset.SLOW, 1).traceHash());
     }
 
-    @Test
-    void reportsPairsThatNeverMet() {
-        var pairs = new PairCoverage();
-        pairs.add(EnumSet.complementOf(EnumSet.of(Trait.TIERING)), EnumSet.allOf(FaultKind.class));
-        pairs.add(EnumSet.allOf(Trait.class), EnumSet.complementOf(EnumSet.of(FaultKind.PAUSE)));
-
-        assertThat(pairs.missing()).containsExactly("TIERING with [PAUSE]");
-    }
-
     private static LongStream seedsWith(Preset preset, Trait... traits) {
         return LongStream.range(1, 100_000)
                 .filter(seed ->
-                        ClusterRun.scenarioOf(preset, seed, ClusterRun.MAX_BROKERS)
+                        ClusterRun.scenarioOf(preset, seed, Recipe.MAX_BROKERS)
                                 .traits()
                                 .containsAll(List.of(traits)));
     }

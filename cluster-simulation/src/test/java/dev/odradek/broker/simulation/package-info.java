@@ -12,7 +12,8 @@
 /// | `cluster` | one cluster, and the scenario that a seed draws for it |
 /// | `fault` | damage, losses and provoked elections |
 /// | `workload` | the clients, faults and invariants of single features |
-/// | this one | runs of seeds |
+/// | this one | the run of one seed |
+/// | `sweep` | runs of many seeds, their report, and the shrinking of failures |
 /// | `settings`, `scripted` | tests that follow a script |
 /// | `planted` | bugs that the simulation must find |
 @NullMarked

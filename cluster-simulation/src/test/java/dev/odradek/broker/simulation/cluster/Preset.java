@@ -11,6 +11,36 @@ import java.util.SplittableRandom;
 /// A mode of `bin/odradek-simulate.sh`: how long the faults last, and the percentage of seeds that
 /// have each [Trait].
 public enum Preset {
+    /// Short runs with one or two features, in which faults follow events.
+    DEFAULT(
+            3_000,
+            Map.ofEntries(
+                    entry(Trait.SHORT_RUN, 100),
+                    entry(Trait.EXTRA_TIME, 8),
+                    entry(Trait.STRIKES, 90),
+                    entry(Trait.TIMED_FLUSHES, 80),
+                    entry(Trait.DRAWN_SETTINGS, 60),
+                    entry(Trait.CLIENT_CHURN, 70),
+                    entry(Trait.ONE_CONTROLLER, 65),
+                    entry(Trait.TOPIC_CHANGES, 60),
+                    entry(Trait.FREQUENT_FAULTS, 20),
+                    entry(Trait.DISTURBED_SHUTDOWNS, 15),
+                    entry(Trait.SMALL_SEGMENTS, 60),
+                    entry(Trait.TRANSACTIONS, 30),
+                    entry(Trait.GROUPS, 10),
+                    entry(Trait.SHARE_GROUPS, 5),
+                    entry(Trait.DEAD_LETTERS, 2),
+                    entry(Trait.UPGRADE, 2),
+                    entry(Trait.COMPACTION, 15),
+                    entry(Trait.TIERING, 8),
+                    entry(Trait.REGISTRY, 2),
+                    entry(Trait.LEGACY_CLIENTS, 4),
+                    entry(Trait.MIRROR, 3),
+                    entry(Trait.SCRUB, 15),
+                    entry(Trait.QUOTAS, 2),
+                    entry(Trait.STALE_FOLLOWERS, 10),
+                    entry(Trait.DISTANT_BROKERS, 15),
+                    entry(Trait.UNPIPELINED_BROKERS, 15))),
     PLAIN(60_000, Map.of()),
     TRANSACTIONS(60_000, Map.of(Trait.TRANSACTIONS, 100)),
     GROUPS(60_000, Map.of(Trait.GROUPS, 100)),
@@ -20,6 +50,7 @@ public enum Preset {
     COORDINATORS(
             15_000,
             Map.ofEntries(
+                    entry(Trait.CLIENT_CHURN, 100),
                     entry(Trait.TRANSACTIONS, 50),
                     entry(Trait.GROUPS, 50),
                     entry(Trait.SHARE_GROUPS, 20),
@@ -164,31 +195,21 @@ public enum Preset {
         return valueOf(name.toUpperCase(Locale.ROOT));
     }
 
-    /// Whether group members and transactional producers are replaced about once a second, and
-    /// stall before they give up a partition or end a transaction.
-    boolean hasClientChurn() {
-        return this == COORDINATORS;
-    }
-
     /// Returns a modifiable set.
-    Set<Trait> drawTraits(SplittableRandom random) {
+    Set<Trait> drawTraits(Ingredients ingredients, SplittableRandom random) {
         Set<Trait> traits = EnumSet.noneOf(Trait.class);
         long base = random.nextLong();
         for (Trait trait : Trait.values()) {
             // Each trait has its own sequence, so that a new one keeps the recorded seeds valid.
-            if (new SplittableRandom(base + trait.name().hashCode()).nextInt(100)
-                    < percents.getOrDefault(trait, trait.defaultPercent)) {
+            boolean isDrawn =
+                    new SplittableRandom(base + trait.name().hashCode()).nextInt(100)
+                            < percents.getOrDefault(trait, trait.defaultPercent);
+            if ((isDrawn && trait.simplifies()) || ingredients.use(trait.name(), isDrawn)) {
                 traits.add(trait);
                 traits.addAll(trait.implied());
                 traits.removeAll(trait.excluded());
             }
         }
         return traits;
-    }
-
-    /// Returns the command that repeats a seed.
-    public String command(long seed, int maxBrokers) {
-        String option = this == PLAIN ? "" : "--" + name().toLowerCase(Locale.ROOT) + " ";
-        return "bin/odradek-simulate.sh %s%d 1 %d".formatted(option, seed, maxBrokers);
     }
 }

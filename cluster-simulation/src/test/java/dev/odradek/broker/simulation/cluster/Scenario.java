@@ -18,6 +18,7 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
     public static final List<Integer> IMPAIRED_BROKERS = List.of(2, 3, 4, 5);
 
     private static final int DEFAULT_LAG_MS = 30_000;
+    private static final int EXTRA_TIME_FACTOR = 4;
     private static final int SHORT_LAG_MS = 1_500;
 
     private static final Map<String, String> SHORT_TIMEOUTS =
@@ -28,6 +29,14 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
                     Map.entry("replica.socket.timeout.ms", "3000"),
                     Map.entry("odradek.flush.window.ms", "300"));
 
+    private static final Map<String, String> SHORT_RUN =
+            Map.ofEntries(
+                    Map.entry("controller.quorum.election.timeout.ms", "250"),
+                    Map.entry("controller.quorum.election.backoff.max.ms", "250"),
+                    Map.entry("controller.quorum.fetch.timeout.ms", "700"),
+                    Map.entry("controller.quorum.request.timeout.ms", "700"),
+                    Map.entry("group.initial.rebalance.delay.ms", "100"),
+                    Map.entry("log.initial.task.delay.ms", "200"));
     private static final Map<String, String> METADATA_SNAPSHOTS =
             Map.ofEntries(
                     Map.entry("metadata.log.segment.ms", "3000"),
@@ -35,9 +44,12 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
                     Map.entry("metadata.log.max.record.bytes.between.snapshots", "1024"),
                     Map.entry("metadata.max.retention.bytes", "2048"));
 
-    /// @param maxBrokers at least 1; some workloads choose their own number
-    public static Scenario draw(Preset preset, int maxBrokers, SplittableRandom random) {
-        Set<Trait> traits = preset.drawTraits(random);
+    /// Draws the scenario of a recipe. Some workloads ignore its limit on the number of brokers.
+    public static Scenario draw(Recipe recipe, Ingredients ingredients) {
+        var random = new SplittableRandom(~recipe.seed());
+        Preset preset = recipe.preset();
+        int maxBrokers = recipe.maxBrokers();
+        Set<Trait> traits = preset.drawTraits(ingredients, random);
         int brokers = drawBrokers(traits, maxBrokers, random);
         boolean isCombined =
                 !traits.contains(Trait.IMPAIRMENT)
@@ -133,8 +145,8 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
     /// Returns the setup before the workloads have added to it.
     public ClusterSetup newSetup(SplittableRandom random) {
         var setup = new ClusterSetup(layout);
-        setup.faultsMs = preset.faultsMs;
-        setup.hasClientChurn = preset.hasClientChurn();
+        setup.faultsMs = preset.faultsMs * (has(Trait.EXTRA_TIME) ? EXTRA_TIME_FACTOR : 1);
+        setup.hasClientChurn = has(Trait.CLIENT_CHURN);
         setup.metadataOrder = random.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
         if (!has(Trait.CALM)) {
             setup.faults.addAll(EnumSet.allOf(FaultKind.class));
@@ -159,6 +171,9 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
         }
         if (has(Trait.SHORT_TIMEOUTS)) {
             setup.settings.putAll(SHORT_TIMEOUTS);
+        }
+        if (has(Trait.SHORT_RUN)) {
+            setup.settings.putAll(SHORT_RUN);
         }
         if (has(Trait.METADATA_SNAPSHOTS)) {
             setup.settings.putAll(METADATA_SNAPSHOTS);

@@ -84,7 +84,12 @@ public final class Topics implements Workload {
         if (scenario.has(Trait.SLOWDOWN)) {
             return List.of(2 * scenario.layout().brokers() + random.nextInt(2));
         }
-        if (scenario.hasAny(Trait.TIERING, Trait.COMPACTION, Trait.MIRROR, Trait.FREQUENT_FAULTS)) {
+        if (scenario.hasAny(
+                Trait.TIERING,
+                Trait.COMPACTION,
+                Trait.MIRROR,
+                Trait.FREQUENT_FAULTS,
+                Trait.SHORT_RUN)) {
             return List.of(random.nextInt(1, 3));
         }
         return random.ints(1 + random.nextInt(ClusterPlan.TOPICS.size()), 1, 5).boxed().toList();
@@ -158,6 +163,10 @@ public final class Topics implements Workload {
         if (tails()) {
             startConsumers();
         }
+        if (scenario.has(Trait.SHORT_RUN)) {
+            cluster.timeline.await(
+                    () -> cluster.state.isServing() && areCreated(), "the topics are created");
+        }
     }
 
     /// Idle consumers are expensive in the minutes that a balancer takes.
@@ -198,7 +207,11 @@ public final class Topics implements Workload {
     public void begin() {
         scheduleWrite();
         if (scenario.has(Trait.TOPIC_CHANGES)) {
-            admin.begin(random.nextLong(500, cluster.setup.faultsMs / 6), cluster.setup.logDirs());
+            admin.begin(
+                    random.nextLong(
+                            scenario.has(Trait.SHORT_RUN) ? 100 : 500,
+                            Math.max(1_000, cluster.setup.faultsMs / 6)),
+                    cluster.setup.logDirs());
         }
     }
 

@@ -19,6 +19,19 @@ public enum Trait {
     FLUSHES(35),
     /// Sessions and lag limits of a second or two, so that a short run has many elections.
     SHORT_TIMEOUTS(25),
+    /// A few seconds of faults, with timeouts to match, on a cluster that has already started.
+    SHORT_RUN(0),
+    /// The faults last four times as long, for what happens only after a timeout.
+    EXTRA_TIME(0),
+    /// Faults also follow the dangerous moments of the product.
+    STRIKES(0),
+    /// Each flush takes virtual time, so it can lose the race with an acknowledgement or a fault.
+    TIMED_FLUSHES(0),
+    /// A few settings have values from [DrawnSettings].
+    DRAWN_SETTINGS(0),
+    /// Group members and transactional producers are replaced about once a second, and stall before
+    /// they give up a partition or end a transaction.
+    CLIENT_CHURN(0),
     /// The metadata log is cut after a few kilobytes, so that nodes load and download snapshots.
     METADATA_SNAPSHOTS(30),
     /// No faults of [dev.odradek.sim.FaultSwarm], and a good network. The workloads' own faults
@@ -79,9 +92,18 @@ public enum Trait {
         this.defaultPercent = defaultPercent;
     }
 
+    /// Whether a run is simpler with this trait than without it, so that shrinking keeps it.
+    boolean simplifies() {
+        return switch (this) {
+            case ONE_CONTROLLER, ONE_REPLICA, TWO_REPLICAS, SHORT_TIMEOUTS, SHORT_RUN, CALM -> true;
+            default -> false;
+        };
+    }
+
     /// Returns the traits that this one brings with it.
     Set<Trait> implied() {
         return switch (this) {
+            case SHORT_RUN -> Set.of(SHORT_TIMEOUTS);
             case DEAD_LETTERS -> Set.of(SHARE_GROUPS);
             case IMPAIRMENT -> Set.of(CALM, METADATA_DIR, ONE_CONTROLLER);
             case BALANCER, TIERING -> Set.of(METADATA_DIR);

@@ -56,7 +56,7 @@ public final class ClusterSetup {
 
     public long faultsMs;
 
-    /// See `Preset.hasClientChurn`.
+    /// See `Trait.CLIENT_CHURN`.
     public boolean hasClientChurn;
 
     /// Whether one broker is slow for long enough to be demoted.

@@ -1,4 +1,4 @@
-package dev.odradek.broker.simulation;
+package dev.odradek.broker.simulation.sweep;
 
 import dev.odradek.broker.simulation.cluster.Trait;
 import dev.odradek.sim.FaultKind;
