@@ -33,7 +33,6 @@ import java.util.SplittableRandom;
 /// workloads.
 public final class ClusterRun {
     private static final long CHECK_MS = 250;
-    private static final int SHORT_RUN_SPEEDUP = 2;
     private static final long FLUSH_NANOS_MIN = 50_000;
     private static final long FLUSH_NANOS_MAX = 10_000_000;
 
@@ -69,9 +68,7 @@ public final class ClusterRun {
         }
         cluster.timeline.afterEachStep(cluster.ledger::inspect);
         cluster.faults.filter(kind -> ingredients.use(kind.name(), true));
-        if (scenario.has(Trait.SHORT_RUN)) {
-            cluster.faults.speedUp(SHORT_RUN_SPEEDUP);
-        }
+        cluster.faults.speedUp(setup.speedup);
         var topics = new Topics(cluster, scenario);
         strikes = new Strikes(cluster, topics, scenario, ingredients, random.split());
         if (scenario.has(Trait.TIMED_FLUSHES)) {

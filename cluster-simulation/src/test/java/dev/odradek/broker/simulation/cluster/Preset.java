@@ -17,6 +17,7 @@ public enum Preset {
             Map.ofEntries(
                     entry(Trait.SHORT_RUN, 100),
                     entry(Trait.EXTRA_TIME, 8),
+                    entry(Trait.MANY_PARTITIONS, 1),
                     entry(Trait.STRIKES, 90),
                     entry(Trait.TIMED_FLUSHES, 80),
                     entry(Trait.DRAWN_SETTINGS, 60),

@@ -19,6 +19,7 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
 
     private static final int DEFAULT_LAG_MS = 30_000;
     private static final int EXTRA_TIME_FACTOR = 4;
+    private static final int SHORT_RUN_SPEEDUP = 2;
     private static final int SHORT_LAG_MS = 1_500;
 
     private static final Map<String, String> SHORT_TIMEOUTS =
@@ -36,6 +37,8 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
                     Map.entry("controller.quorum.fetch.timeout.ms", "700"),
                     Map.entry("controller.quorum.request.timeout.ms", "700"),
                     Map.entry("group.initial.rebalance.delay.ms", "100"),
+                    Map.entry("offsets.commit.timeout.ms", "1000"),
+                    Map.entry("share.coordinator.write.timeout.ms", "1000"),
                     Map.entry("log.initial.task.delay.ms", "200"));
     private static final Map<String, String> METADATA_SNAPSHOTS =
             Map.ofEntries(
@@ -174,6 +177,8 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
         }
         if (has(Trait.SHORT_RUN)) {
             setup.settings.putAll(SHORT_RUN);
+            setup.speedup = SHORT_RUN_SPEEDUP;
+            setup.settings.replace("log.dir.failure.timeout.ms", "1000");
         }
         if (has(Trait.METADATA_SNAPSHOTS)) {
             setup.settings.putAll(METADATA_SNAPSHOTS);

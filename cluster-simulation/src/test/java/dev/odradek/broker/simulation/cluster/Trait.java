@@ -50,6 +50,9 @@ public enum Trait {
     /// Leaders shut down during bursts of `acks=1` records, while a reassignment removes a
     /// follower. Needs [#ACKS_ONE].
     DISTURBED_SHUTDOWNS(0),
+    /// Enough idle partitions for the paths that only a full broker takes, such as the journal of a
+    /// checkpoint file.
+    MANY_PARTITIONS(0),
     SMALL_SEGMENTS(25),
     RECORD_DELETIONS(20),
     UNCLEAN_ELECTIONS(10),
@@ -104,6 +107,7 @@ public enum Trait {
     Set<Trait> implied() {
         return switch (this) {
             case SHORT_RUN -> Set.of(SHORT_TIMEOUTS);
+            case MANY_PARTITIONS -> Set.of(RECORD_DELETIONS);
             case DEAD_LETTERS -> Set.of(SHARE_GROUPS);
             case IMPAIRMENT -> Set.of(CALM, METADATA_DIR, ONE_CONTROLLER);
             case BALANCER, TIERING -> Set.of(METADATA_DIR);

@@ -10,13 +10,52 @@ import dev.odradek.raft.core.QuorumMoment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /// The moments of all parts of the product.
 public final class Moments {
-    /// Every moment, in a fixed order, so that a seed can choose among them.
+    /// Every moment, in a fixed order.
     public static final List<Moment> ALL = all();
 
+    // Those that occur in most seeds of their feature, even without a fault or after any restart.
+    private static final Set<Moment> COMMON =
+            Set.of(
+                    LogMoment.SEGMENT_ROLLED,
+                    LogMoment.ROLLED_SEGMENT_FLUSHING,
+                    LogMoment.INHERITED_WRITES_REPEATING,
+                    LogMoment.RECOVERY_FLUSHING,
+                    LogMoment.RECOVERY_REBUILT_INDEXES,
+                    LogMoment.CLEAN_SHUTDOWN_MARKER_DELETED,
+                    QuorumMoment.CANDIDACY_BEGUN,
+                    QuorumMoment.QUORUM_ELECTION_WON,
+                    QuorumMoment.EPOCH_START_APPENDED,
+                    QuorumMoment.EPOCH_START_COMMITTED,
+                    QuorumMoment.SNAPSHOT_FINISHING,
+                    QuorumMoment.SNAPSHOT_WRITTEN,
+                    ControllerMoment.CONTROLLER_ACTIVATING,
+                    ControllerMoment.UNCLEAN_RESTART_REGISTERED,
+                    ControllerMoment.BROKER_FENCED,
+                    ControllerMoment.BROKER_UNFENCED,
+                    ControllerMoment.ISR_EXPANSION_ACCEPTED,
+                    ControllerMoment.ELR_CHANGED,
+                    ControllerMoment.REASSIGNMENT_BEGUN,
+                    ReplicaMoment.LEADERSHIP_TAKEN,
+                    ReplicaMoment.LEADERSHIP_LOST,
+                    ReplicaMoment.ISR_EXPANSION_PROPOSED,
+                    ReplicaMoment.ISR_PROPOSAL_CONFIRMED,
+                    ReplicaMoment.HANDOVER_HOLDING,
+                    CoordinatorMoment.SHARD_LOADED,
+                    CoordinatorMoment.SHARD_WRITE_REVERTED,
+                    CoordinatorMoment.TRANSACTION_FENCED,
+                    CoordinatorMoment.PRODUCER_EPOCH_BUMPED,
+                    CoordinatorMoment.TRANSACTIONAL_OFFSETS_PENDING);
+
     private Moments() {}
+
+    /// Whether strikes at this moment would crowd out the others, if it were picked as often.
+    static boolean isCommon(Moment moment) {
+        return COMMON.contains(moment);
+    }
 
     private static List<Moment> all() {
         var all = new ArrayList<Moment>();

@@ -29,6 +29,7 @@ public final class RecordDeletions implements Workload {
     private final Durability durability;
     private final ToLongFunction<TopicPartition> offsets;
     private final SplittableRandom random;
+    private final long gapMsMax;
     private boolean isStopped;
 
     /// @param offsets returns the offset up to which a partition may be deleted
@@ -38,6 +39,7 @@ public final class RecordDeletions implements Workload {
         this.topics = topics;
         this.durability = cluster.durability;
         this.offsets = offsets;
+        this.gapMsMax = cluster.setup.scaledMs(GAP_MS_MAX);
         this.random = cluster.newRandom();
     }
 
@@ -61,7 +63,7 @@ public final class RecordDeletions implements Workload {
     }
 
     private void scheduleNext() {
-        client.loop().schedule(random.nextLong(GAP_MS_MAX), this::deleteSome);
+        client.loop().schedule(random.nextLong(gapMsMax), this::deleteSome);
     }
 
     private void deleteSome() {

@@ -29,10 +29,10 @@ import java.util.SplittableRandom;
 
 /// Injects faults right after a node has reached a [Moment], where a timer would rarely hit.
 ///
-/// A seed picks some of the moments. It strikes at an early hit of each more often than at a late
-/// one, so that a moment that occurs once gets about as many faults as one that occurs all the
-/// time. A strike hits that node or another one, and may be followed by a second one within a round
-/// trip.
+/// A seed picks a few of the common moments, and many of the rare ones. It strikes at an early hit
+/// of each more often than at a late one, so that a moment that occurs once gets about as many
+/// faults as one that occurs all the time. A strike hits that node or another one, and may be
+/// followed by a second one within a round trip.
 public final class Strikes implements Workload {
     private static final List<FaultKind> KINDS =
             List.of(
@@ -53,8 +53,8 @@ public final class Strikes implements Workload {
                     STALLED_DISK,
                     NEW_MOUNT,
                     POWER_CUT_OF_ALL);
-    private static final int PICKED_PERCENT_MIN = 4;
-    private static final int PICKED_PERCENT_MAX = 25;
+    private static final int COMMON_PERCENT_MAX = 15;
+    private static final int RARE_PERCENT = 35;
     private static final int HITS_BETWEEN_STRIKES_MAX = 32;
     private static final int STRIKES_PER_MOMENT_MAX = 2;
     private static final int ROUND_TRIP_MS_MAX = 30;
@@ -64,7 +64,7 @@ public final class Strikes implements Workload {
     private final Ingredients ingredients;
     private final boolean movesLeaders;
     private final long seed;
-    private final int pickedPercent;
+    private final int commonPercent;
     private final Map<Moment, Target> targets = new HashMap<>();
     private final MomentCounts counts = new MomentCounts();
     private final boolean isEnabled;
@@ -82,7 +82,8 @@ public final class Strikes implements Workload {
         Target(Moment moment) {
             this.moment = moment;
             this.random = new SplittableRandom(seed + moment.name().hashCode());
-            this.isPicked = random.nextInt(100) < pickedPercent;
+            this.isPicked =
+                    random.nextInt(100) < (Moments.isCommon(moment) ? commonPercent : RARE_PERCENT);
             this.hitsLeft = drawSmall(HITS_BETWEEN_STRIKES_MAX);
         }
 
@@ -130,15 +131,16 @@ public final class Strikes implements Workload {
             }
         }
 
+        /// Requests an election or a reassignment, or cancels one.
         private void moveLeader() {
             if (!isActive || topics.partitions().isEmpty()) {
                 return;
             }
             TopicPartition partition = pick(topics.partitions());
-            if (random.nextBoolean()) {
-                topics.admin.elect(partition.topic(), partition.partition());
-            } else {
-                topics.admin.reassign(partition.topic(), partition.partition());
+            switch (random.nextInt(3)) {
+                case 0 -> topics.admin.elect(partition.topic(), partition.partition());
+                case 1 -> topics.admin.reassign(partition.topic(), partition.partition());
+                default -> topics.admin.reassign(partition.topic(), partition.partition(), null);
             }
         }
 
@@ -164,7 +166,7 @@ public final class Strikes implements Workload {
         this.isEnabled = scenario.has(Trait.STRIKES);
         this.movesLeaders = scenario.has(Trait.TOPIC_CHANGES);
         this.seed = random.nextLong();
-        this.pickedPercent = random.nextInt(PICKED_PERCENT_MIN, PICKED_PERCENT_MAX + 1);
+        this.commonPercent = 1 + random.nextInt(COMMON_PERCENT_MAX);
     }
 
     /// Must be called for each moment of the run, in the task that has reached it.

@@ -42,7 +42,8 @@ public final class UncleanElections implements Workload {
 
     @Override
     public void begin() {
-        cluster.scheduleUnlessHealed(random.nextLong(GAP_MS_MAX), this::killFollowers);
+        cluster.scheduleUnlessHealed(
+                random.nextLong(cluster.setup.scaledMs(GAP_MS_MAX)), this::killFollowers);
     }
 
     private void killFollowers() {

@@ -56,6 +56,9 @@ public final class ClusterSetup {
 
     public long faultsMs;
 
+    /// The factor by which a short run is faster than others: see [#scaledMs].
+    public int speedup = 1;
+
     /// See `Trait.CLIENT_CHURN`.
     public boolean hasClientChurn;
 
@@ -79,6 +82,11 @@ public final class ClusterSetup {
         levels.clear();
         levels.put(MetadataVersion.FEATURE_NAME, version.level());
         return this;
+    }
+
+    /// Adapts the time between two actions of a workload to the length of the run.
+    public long scaledMs(long ms) {
+        return ms / speedup;
     }
 
     public short level(Feature feature) {

@@ -29,7 +29,7 @@ final class DisturbedShutdowns {
 
     void scheduleNext() {
         cluster.scheduleUnlessHealed(
-                random.nextLong(GAP_MS_MAX),
+                random.nextLong(cluster.setup.scaledMs(GAP_MS_MAX)),
                 () -> {
                     for (TopicPartition name : topics.partitions()) {
                         var partition =

@@ -68,7 +68,7 @@ public final class ScrubWorkload implements Workload {
 
     private void damageLater() {
         cluster.scheduleUnlessHealed(
-                random.nextInt(GAP_MS_MAX),
+                random.nextInt((int) cluster.setup.scaledMs(GAP_MS_MAX)),
                 () -> {
                     List<ClusterNode> brokers = cluster.fleet.presentBrokers();
                     ClusterNode node = brokers.get(random.nextInt(brokers.size()));
