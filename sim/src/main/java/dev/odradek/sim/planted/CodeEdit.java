@@ -15,9 +15,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.List;
 
-/// A bytecode change to one method that plants a bug. It adds and removes no members, so a class
-/// can be edited while it is in use. Editing bytecode keeps switches for bugs out of the production
-/// code.
+/// A bytecode change to one method that plants a bug. Editing bytecode keeps switches for bugs out
+/// of the production code.
 ///
 /// @param type the class, relative to `dev.odradek`
 /// @param method the method name; lambdas in the method count as part of it
@@ -26,7 +25,8 @@ import java.util.List;
 /// @param instead a static method that takes the receiver and the arguments, as
 ///   `package.Class#method` relative to `dev.odradek`; or empty to substitute 0, false or null
 public record CodeEdit(
-        Kind kind, String type, String method, String member, String owner, String instead) {
+        Kind kind, String type, String method, String member, String owner, String instead)
+        implements ClassEdit {
     private static final String ROOT = "dev.odradek.";
 
     /// The kind of instruction that is replaced.
@@ -60,14 +60,16 @@ public record CodeEdit(
     /// Returns the class to edit.
     ///
     /// @throws InvalidEditException if it does not exist
-    Class<?> target() {
+    @Override
+    public Class<?> target() {
         return load(type);
     }
 
     /// Returns the class file with this edit applied.
     ///
     /// @throws InvalidEditException if nothing matches, or the result would not link
-    byte[] applyTo(byte[] bytes) {
+    @Override
+    public byte[] applyTo(byte[] bytes) {
         var editor = new Editor();
         ClassFile classFile = ClassFile.of();
         byte[] edited =

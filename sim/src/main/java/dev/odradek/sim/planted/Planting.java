@@ -37,7 +37,7 @@ public final class Planting implements AutoCloseable {
     /// Applies edits that are not those of a [PlantedBug].
     ///
     /// @throws InvalidEditException if an edit does not fit the code
-    public static Planting plant(List<CodeEdit> edits) {
+    public static Planting plant(List<? extends ClassEdit> edits) {
         Map<Class<?>, byte[]> edited = editedClasses(edits);
         var planting = new Planting();
         edited.keySet().forEach(type -> planting.originals.put(type, classFile(type)));
@@ -55,9 +55,9 @@ public final class Planting implements AutoCloseable {
     /// The class files with the edits in them. Needs no agent.
     ///
     /// @throws InvalidEditException if an edit does not fit the code
-    public static Map<Class<?>, byte[]> editedClasses(List<CodeEdit> edits) {
+    public static Map<Class<?>, byte[]> editedClasses(List<? extends ClassEdit> edits) {
         Map<Class<?>, byte[]> edited = new LinkedHashMap<>();
-        for (CodeEdit edit : edits) {
+        for (ClassEdit edit : edits) {
             Class<?> type = edit.target();
             edited.put(type, edit.applyTo(edited.computeIfAbsent(type, Planting::classFile)));
         }

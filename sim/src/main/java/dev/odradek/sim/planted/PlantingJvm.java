@@ -56,7 +56,10 @@ public final class PlantingJvm {
         }
     }
 
-    private static List<String> javaCommand(Path directory, String classPath) throws IOException {
+    /// Returns the command of such a JVM, to which the caller adds options and the main class.
+    ///
+    /// @param directory for the agent and the child's temporary files
+    public static List<String> javaCommand(Path directory, String classPath) throws IOException {
         Path noLogging = Files.writeString(directory.resolve("logging.properties"), "handlers=");
         List<String> command =
                 new ArrayList<>(
