@@ -383,8 +383,8 @@ record ArchitectureRules(String root) {
                                                         "wire.generator"))))
                         // Tests a lock without taking it, which Disk cannot do.
                         .and(not(exactly("broker.verify.Target")))
-                        // Starts a JVM with planted bugs, and lists test classes.
-                        .and(not(resideIn(List.of("sim.planted"))))
+                        // These start JVMs with planted bugs, and read class files.
+                        .and(not(resideIn(List.of("sim.planted", "sim.mutation"))))
                         // The JDK's HTTPS client takes its TLS settings as a socket factory.
                         .and(not(exactly("broker.security.tls.ExternalTlsSocketFactory")))
                         .should()
