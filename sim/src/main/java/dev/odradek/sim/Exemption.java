@@ -266,9 +266,9 @@ public enum Exemption {
             "The offset is beyond that replica's log until it has caught up"),
 
     FORKED_TIERED_LOG(
-            "CommittedRecordsReadable, LogStartJustified, TimeSearchesCorrect, RebuiltEpochsMatch, RebuiltProducersMatch",
+            "CommittedRecordsReadable, TimeSearchesCorrect, RebuiltEpochsMatch, RebuiltProducersMatch",
             "A tiered partition after a permitted loss, until the cluster has healed",
-            "Its replicas may be on different branches. The last branch and all deletions are checked afterward"),
+            "Its replicas may be on different branches. The last branch and the deleted objects are checked afterward"),
 
     CATALOG_LOST(
             "CommittedRecordsReadable, NoOrphanedObjects",

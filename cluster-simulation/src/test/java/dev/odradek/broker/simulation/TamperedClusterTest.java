@@ -8,6 +8,7 @@ import dev.odradek.broker.simulation.client.IdempotentProducer;
 import dev.odradek.broker.simulation.client.PartitionReader;
 import dev.odradek.broker.simulation.client.RequestedMoves;
 import dev.odradek.broker.simulation.cluster.SimCluster;
+import dev.odradek.broker.simulation.invariant.DeletedPrefix;
 import dev.odradek.broker.simulation.invariant.History;
 import dev.odradek.broker.simulation.invariant.Lineage;
 import dev.odradek.broker.simulation.invariant.ReplicationLedger;
@@ -120,6 +121,15 @@ class TamperedClusterTest {
             cluster.node(LEADER).stop();
             cluster.timeline.runFor(10_000);
         });
+    }
+
+    @Test
+    void detectsFollowerThatDeletesMoreThanRequested() {
+        Runnable _ = cluster.durability.onDeleteRecords(ORDERS, 1);
+        tamper(FOLLOWER, log -> log.deleteRecordsBefore(1));
+
+        DeletedPrefix.LOG_START_JUSTIFIED.assertViolatedBy(
+                () -> tamper(FOLLOWER, log -> log.deleteRecordsBefore(2)));
     }
 
     @Test

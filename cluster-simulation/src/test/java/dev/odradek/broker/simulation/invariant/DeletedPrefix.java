@@ -8,21 +8,24 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The records that were deleted from the start of one partition.
+/// The records that may be deleted from the start of one partition. Only a cause that the checks
+/// have seen themselves adds to them, and never the log start offset of a replica.
 public final class DeletedPrefix {
     public static final NamedInvariant DELETED_STAY_DELETED =
             NamedInvariant.of("DeletedRecordsStayDeleted");
 
+    /// No replica starts after a record that no request, retention limit or newer share state
+    /// covers. Compaction is no cause, because it keeps the base offset of the first segment.
+    public static final NamedInvariant LOG_START_JUSTIFIED = NamedInvariant.of("LogStartJustified");
+
     // The brokers that had to store `acknowledged` before the response.
     private final Set<Integer> holders = new TreeSet<>();
-    private long requested;
+    private long retainedFrom;
     private long acknowledged;
-    private long highestLogStart;
-    private boolean mayExpire;
     private boolean mayBeRevived;
 
-    void onRequested(long offset) {
-        requested = Math.max(requested, offset);
+    void discardBefore(long offset) {
+        retainedFrom = Math.max(retainedFrom, offset);
     }
 
     /// @param liveReplicas the replicas that were certainly alive during the whole request
@@ -34,10 +37,16 @@ public final class DeletedPrefix {
         }
     }
 
-    /// @param hasRetention whether the settings let records expire within a run
-    void onLogStart(long offset, boolean hasRetention) {
-        highestLogStart = Math.max(highestLogStart, offset);
-        mayExpire |= hasRetention;
+    /// @throws ViolationException if a replica has deleted records without a cause
+    void checkLogStart(TopicPartition partition, int brokerId, long logStart) {
+        ViolationException.check(
+                logStart <= retainedFrom,
+                LOG_START_JUSTIFIED,
+                "%s starts at offset %d on broker %d, although nothing permits the deletion of offset %d",
+                partition,
+                logStart,
+                brokerId,
+                retainedFrom);
     }
 
     void onCheckpointLost(int brokerId) {
@@ -64,18 +73,13 @@ public final class DeletedPrefix {
         acknowledged = Math.min(acknowledged, logStart);
     }
 
-    /// Returns the offset before which records may be missing. Without retention, only a request
-    /// justifies that.
+    /// Returns the offset before which records may be missing.
     long retainedFrom() {
-        return mayExpire ? Math.max(highestLogStart, requested) : requested;
-    }
-
-    long requested() {
-        return requested;
+        return retainedFrom;
     }
 
     /// Whether a lost checkpoint may have brought back a deleted record.
     boolean mayBeRevived(long offset) {
-        return mayBeRevived && offset < requested;
+        return mayBeRevived && offset < retainedFrom;
     }
 }

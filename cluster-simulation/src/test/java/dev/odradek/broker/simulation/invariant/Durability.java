@@ -112,15 +112,16 @@ public final class Durability implements MissingRecords {
     /// Calls `listener` with the earlier and all later offsets of [#discardBefore].
     public void onDiscard(ObjLongConsumer<PartitionDurability> listener) {
         byName.values().stream()
-                .filter(each -> each.deleted.requested() > 0)
-                .forEach(each -> listener.accept(each, each.deleted.requested()));
+                .filter(each -> each.deleted.retainedFrom() > 0)
+                .forEach(each -> listener.accept(each, each.deleted.retainedFrom()));
         discardListeners.add(listener);
     }
 
-    /// Records that retention or the operator may delete the records before an offset.
+    /// Records that retention or the operator may delete the records before an offset. A workload
+    /// must call it no later than in its inspection of the step in which a replica deletes them.
     public void discardBefore(PartitionDurability partition, long offset) {
-        if (offset > partition.deleted.requested()) {
-            partition.deleted.onRequested(offset);
+        if (offset > partition.deleted.retainedFrom()) {
+            partition.deleted.discardBefore(offset);
             discardListeners.forEach(listener -> listener.accept(partition, offset));
         }
     }

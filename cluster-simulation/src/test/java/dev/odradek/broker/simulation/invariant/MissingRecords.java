@@ -12,7 +12,8 @@ public interface MissingRecords {
         return 0;
     }
 
-    /// Returns the log start offset of the newest leader.
+    /// Returns the log start offset of the newest leader. It tells a reader where to continue, and
+    /// excuses nothing.
     default long logStart(TopicPartition partition) {
         return 0;
     }

@@ -9,7 +9,6 @@ import dev.odradek.broker.simulation.node.ReplicaFiles;
 import dev.odradek.broker.simulation.node.Replicas;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// The part of [Durability] that follows one partition through its elections.
 public final class PartitionDurability {
     /// A replica with a damaged file leads only with all committed records that the others have,
-    /// because they would truncate or delete theirs to match.
+    /// because they would truncate theirs to match.
     public static final NamedInvariant DAMAGE_NEVER_SPREADS =
             NamedInvariant.of("DamageNeverSpreads");
 
@@ -214,14 +213,6 @@ public final class PartitionDurability {
         term.logStart = log.logStartOffset();
         term.logEnd = Math.max(term.logEnd, log.logEndOffset());
         judge(lineage.commit(term, log.highWatermark()), node, leading);
-        deleted.onLogStart(term.logStart, mayExpire(log.config()));
-        ViolationException.check(
-                !everDamaged.contains(node.id) || term.logStart <= deleted.retainedFrom(),
-                DAMAGE_NEVER_SPREADS,
-                "%s leads %s, although no record from offset %d on was deleted",
-                node,
-                log,
-                deleted.retainedFrom());
         // docs/reference/remote-log-metadata.md promises flushes, whatever the configuration is.
         flushesEachRecord &=
                 log.config().flush().messages() == 1
@@ -308,16 +299,6 @@ public final class PartitionDurability {
                 : partition.replicas().stream()
                         .filter(id -> !Replicas.isOnline(image, partition, id))
                         .toList();
-    }
-
-    /// Coordinators delete records of their own topics.
-    private boolean mayExpire(LogConfig current) {
-        RetentionConfig retention = current.retention();
-        return name.topic().startsWith("__")
-                || current.tiering().enabled()
-                || retention.retentionBytes() >= 0
-                || (retention.retentionMs() >= 0
-                        && retention.retentionMs() < RetentionConfig.DEFAULTS.retentionMs());
     }
 
     /// See [Durability#isRedundant].

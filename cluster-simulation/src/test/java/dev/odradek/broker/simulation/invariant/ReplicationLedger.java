@@ -13,6 +13,7 @@ import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,6 +50,8 @@ public final class ReplicationLedger {
     private final Durability durability;
     private final Set<ClusterNode> withoutEpochFiles = new HashSet<>();
     private final Map<ClusterNode, NodeObservation> observations = new IdentityHashMap<>();
+    // The checks of the last step that had to wait for the inspections of the workloads.
+    private final List<Runnable> deferredChecks = new ArrayList<>();
 
     /// The state of a node at its last inspection.
     private static final class NodeObservation {
@@ -105,6 +108,8 @@ public final class ReplicationLedger {
     ///
     /// @throws ViolationException if an invariant does not hold
     public void inspect() {
+        deferredChecks.forEach(Runnable::run);
+        deferredChecks.clear();
         durability.inspectBalancers();
         for (ClusterNode node : nodes) {
             NodeObservation seen = observations.computeIfAbsent(node, _ -> new NodeObservation());
@@ -210,7 +215,22 @@ public final class ReplicationLedger {
                 seen.peak = highWatermark;
                 seen.wasEmptyAtPeak = log.logStartOffset() == log.logEndOffset();
             }
+            if (log.logStartOffset() > seen.known.deleted.retainedFrom()) {
+                onUnexplainedLogStart(node, log, seen.known);
+            }
         }
+    }
+
+    /// Looks for a cause, and leaves it to the workloads to report one that only they can judge.
+    private void onUnexplainedLogStart(
+            ClusterNode node, PartitionLog log, PartitionDurability known) {
+        DeletedPrefix deleted = known.deleted;
+        long logStart = log.logStartOffset();
+        if (known.name.topic().equals(InternalTopics.SHARE_GROUP_STATE)) {
+            long neededFrom = ShareStateLog.neededFrom(node, log, deleted.retainedFrom());
+            deleted.discardBefore(Math.min(logStart, neededFrom));
+        }
+        deferredChecks.add(() -> deleted.checkLogStart(known.name, node.id, logStart));
     }
 
     /// Whether an empty follower has restarted its log and has not committed a record since. If the

@@ -3,12 +3,14 @@ package dev.odradek.broker.simulation.planted;
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.dropLoad;
 import static dev.odradek.sim.planted.CodeEdit.dropStore;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.share.DeadLetterHistory;
 import dev.odradek.broker.share.ShareHistory.ShareInvariant;
+import dev.odradek.broker.simulation.invariant.DeletedPrefix;
 import dev.odradek.broker.simulation.workload.group.ShareGroupLifecycle;
 import dev.odradek.broker.simulation.workload.group.SharePartitionWork;
 import dev.odradek.sim.planted.PlantedBug;
@@ -74,6 +76,16 @@ final class PlantedShareBugs {
                             .describedAs("Kafka 4.3: a late write lowers the start offset")
                             .plantedBy(dropCall(STATE_HANDLERS, "write", "keepPosition"))
                             .foundBy(SharePartitionWork.STATE_KEPT, 1, LONG),
+                    bug(LOST_POSITIONS, "NEEDED_STATE_PRUNED")
+                            .describedAs(
+                                    "a coordinator prunes its log up to the newest snapshot of any share-partition")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.sharestate.ShareCoordinatorShard",
+                                            "neededFrom",
+                                            "min",
+                                            "broker.simulation.planted.PlantedLosses#max"))
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 1, LONG),
                     bug(LOST_POSITIONS, "LATE_RESET_APPLIED")
                             .describedAs(
                                     "Kafka 4.3: a duplicate initialization discards settled records")

@@ -8,6 +8,7 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.partition.RemoteReader;
+import dev.odradek.broker.simulation.invariant.DeletedPrefix;
 import dev.odradek.broker.simulation.invariant.ReplicationLedger;
 import dev.odradek.broker.simulation.invariant.TransactionHistory;
 import dev.odradek.broker.simulation.workload.slow.LatencyProbe;
@@ -63,13 +64,13 @@ final class PlantedTierBugs {
                                             "retainedFrom",
                                             "bytesAfter",
                                             REPLACEMENTS + "allLocalBytes"))
-                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 3, LONG),
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 3, LONG),
                     bug(LOSS, "LOCAL_RETENTION_MOVES_THE_LOG_START")
                             .describedAs(
                                     "the deletion of a local segment advances the log start offset")
                             .plantedBy(
                                     dropCall("log.LogState", "dropRemoteUnlessTiered", "isTiered"))
-                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 3, BUILD),
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 3, BUILD),
                     bug(LOSS, "UPLOAD_NOT_READ_BACK")
                             .describedAs("a copy counts although the store has kept other bytes")
                             .plantedBy(
@@ -97,7 +98,7 @@ final class PlantedTierBugs {
                                             "broker.replica.local.ReplicaApplier",
                                             "keepTieredIfOutdated",
                                             "hasForgottenTiering"))
-                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 7, LONG),
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 7, LONG),
                     bug(LOSS, "LOST_CHECKPOINTS_MOVE_THE_LOG_START")
                             .describedAs(
                                     "a log without checkpoints starts at its first local segment")
@@ -107,7 +108,7 @@ final class PlantedTierBugs {
                                             "readCheckpoint",
                                             "readIfPresent",
                                             "log.checkpoint.EpochCheckpoint#read"))
-                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 36, LONG),
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 36, LONG),
                     bug(LOSS, "UNLISTED_RECORDS_TAKEN_FOR_EXPIRED")
                             .describedAs(
                                     "a leader raises the log start offset to the first listed segment")
@@ -117,12 +118,12 @@ final class PlantedTierBugs {
                                             "recordedStartOffset",
                                             "deletedUntil",
                                             REPLACEMENTS + "allDeleted"))
-                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 82, SEARCH),
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 82, SEARCH),
                     bug(LOSS, "CATALOG_EXPIRES")
                             .describedAs("retention applies to the remote log metadata")
                             .plantedBy(
                                     dropCall("broker.metadata.LiveConfig", "overrides", "putAll"))
-                            .foundBy(HealedTier.NO_ORPHANS, 2, LONG),
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 2, LONG),
                     bug(LOSS, "CATALOG_RECORDS_DELETED")
                             .describedAs("DeleteRecords applies to the remote log metadata")
                             .plantedBy(
@@ -130,7 +131,7 @@ final class PlantedTierBugs {
                                             "broker.request.log.DeleteRecordsHandler",
                                             "prepare",
                                             "equals"))
-                            .foundBy(HealedTier.NO_ORPHANS, 12, LONG),
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 12, LONG),
                     bug(LOSS, "CATALOG_TOPIC_DELETED")
                             .describedAs(
                                     "the remote log metadata can be deleted while topics are tiered")

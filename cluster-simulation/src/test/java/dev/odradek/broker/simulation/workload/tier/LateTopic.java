@@ -9,6 +9,7 @@ import dev.odradek.broker.simulation.client.ClusterClient;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.fault.LogDamage;
 import dev.odradek.broker.simulation.fault.MetadataBackup;
+import dev.odradek.broker.simulation.invariant.DeletedPrefix;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.broker.simulation.node.StoredBatch;
@@ -130,7 +131,7 @@ final class LateTopic {
         for (ClusterNode node : cluster.state.nodes()) {
             ViolationException.check(
                     replicaOn(node).stream().allMatch(each -> each.log().logStartOffset() == 0),
-                    ObservedPartition.LOG_START_JUSTIFIED,
+                    DeletedPrefix.LOG_START_JUSTIFIED,
                     "%s gave up the remote records of %s after the controllers went back to older metadata",
                     node,
                     id);

@@ -1,5 +1,7 @@
 package dev.odradek.broker.simulation.workload.tier;
 
+import dev.odradek.broker.simulation.invariant.DeletedPrefix;
+import dev.odradek.broker.simulation.invariant.LogBranches;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.StoredSegments;
 import dev.odradek.log.PartitionLog;
@@ -8,13 +10,14 @@ import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.record.RecordBatchView;
+import java.util.stream.LongStream;
 
 /// The observed state of one tiered partition on all its replicas, and the invariants about its
 /// offsets.
 public final class ObservedPartition {
     public static final NamedInvariant COMMITTED_READABLE =
             NamedInvariant.of("CommittedRecordsReadable");
-    public static final NamedInvariant LOG_START_JUSTIFIED = NamedInvariant.of("LogStartJustified");
 
     // A batch of one record, or a marker.
     private static final int BYTES_PER_OFFSET_MAX = 80;
@@ -89,18 +92,26 @@ public final class ObservedPartition {
         return !isTopicDeleted && !Exemption.FORKED_TIERED_LOG.appliesIf(isUnsettled);
     }
 
-    /// Takes the branch of the last leader as the committed log.
+    /// Takes the branch of the last leader, from its log start on, as the committed log.
+    ///
+    /// @throws ViolationException if the leader's epochs select no branch
     void settleOn(PartitionLog leader) {
-        ViolationException.check(
-                leader.logStartOffset() == 0
-                        || plan.retentionMs() != TierPlan.UNLIMITED
-                        || plan.retentionBytes() != TierPlan.UNLIMITED
-                        || discardedBefore > 0,
-                LOG_START_JUSTIFIED,
-                "%s has lost its first records, although no retention limit or request covers them",
-                leader);
-        committed = branches.branchOf(leader);
+        committed = new CommittedLog();
         logStart = leader.logStartOffset();
+        for (long offset = logStart;
+                offset < leader.highWatermark();
+                offset = committed.endOffset()) {
+            RecordBatchView batch = branches.find(leader.epochs().epochForOffset(offset), offset);
+            if (batch == null) {
+                throw new ViolationException(
+                        ReplicaStateCheck.EPOCHS_MATCH,
+                        "%s has %s, but that epoch never had offset %d",
+                        leader,
+                        leader.epochs(),
+                        offset);
+            }
+            committed.append(batch);
+        }
         isUnsettled = false;
     }
 
@@ -113,32 +124,54 @@ public final class ObservedPartition {
                                 + uncommitted * BYTES_PER_OFFSET_MAX);
     }
 
-    /// Checks that each record that a replica has dropped from its log was due.
+    /// Checks that each record that a replica has dropped from its log was due. After a loss, it
+    /// must have been due on some branch, because the replica's epochs no longer tell its own.
     ///
     /// @param nowMs the latest wall-clock time that any broker has had
     /// @param unknownAfterMs the true time if the catalog may lack timestamps, or else the maximum
     void checkExpired(ClusterNode node, long offset, long nowMs, long unknownAfterMs) {
-        long from = retainedFrom();
-        for (CommittedLog.Batch batch : committed.between(from, offset)) {
-            boolean isOld =
-                    plan.retentionMs() != TierPlan.UNLIMITED
-                            && (nowMs - batch.timestampMs >= plan.retentionMs()
-                                    || Exemption.FUTURE_TIMESTAMP_UNLISTED.appliesIf(
-                                            batch.timestampMs > unknownAfterMs));
-            boolean isExcess =
-                    plan.retentionBytes() != TierPlan.UNLIMITED
-                            && receivedBytes - committed.bytesBefore(batch.nextOffset)
-                                    >= plan.retentionBytes();
+        long from = hasLost() ? Math.max(logStartOfAnyBranch, discardedBefore) : retainedFrom();
+        for (long dropped = from; dropped < offset; dropped++) {
             ViolationException.check(
-                    isOld || isExcess,
-                    LOG_START_JUSTIFIED,
-                    "%s moved the log start of %s from %d to %d, although no retention limit or request covers %s",
+                    isExcess(dropped)
+                            || timestampsAt(dropped)
+                                    .anyMatch(each -> isOld(each, nowMs, unknownAfterMs)),
+                    DeletedPrefix.LOG_START_JUSTIFIED,
+                    "%s moved the log start of %s from %d to %d, although no retention limit or request covers offset %d",
                     node,
                     id,
                     from,
                     offset,
-                    batch);
+                    dropped);
         }
+    }
+
+    private boolean isExcess(long offset) {
+        return plan.retentionBytes() != TierPlan.UNLIMITED
+                && bytesAfter(offset) >= plan.retentionBytes();
+    }
+
+    /// Returns an upper bound of the bytes that any replica has after the batch at an offset.
+    private long bytesAfter(long offset) {
+        return hasLost()
+                ? branches.all()
+                        .filter(batch -> batch.baseOffset() > offset)
+                        .mapToLong(RecordBatchView::sizeBytes)
+                        .sum()
+                : receivedBytes - committed.bytesBefore(committed.at(offset).nextOffset);
+    }
+
+    private LongStream timestampsAt(long offset) {
+        return hasLost()
+                ? branches.at(offset).mapToLong(RecordBatchView::maxTimestamp)
+                : LongStream.of(committed.at(offset).timestampMs);
+    }
+
+    private boolean isOld(long timestampMs, long nowMs, long unknownAfterMs) {
+        return plan.retentionMs() != TierPlan.UNLIMITED
+                && (nowMs - timestampMs >= plan.retentionMs()
+                        || Exemption.FUTURE_TIMESTAMP_UNLISTED.appliesIf(
+                                timestampMs > unknownAfterMs));
     }
 
     void onLogStart(long offset) {

@@ -14,7 +14,6 @@ import dev.odradek.broker.simulation.node.StoredSegments;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.metadata.ClusterImage;
-import dev.odradek.sim.Exemption;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
@@ -233,7 +232,7 @@ final class TierLedger {
                 partition.onAppend(log);
             }
         }
-        if (log.logEndOffset() > seen.logEnd && !partition.branches.includes(log)) {
+        if (log.logEndOffset() > seen.logEnd && !partition.branches.includes(log, log.logEndOffset())) {
             ReplicaFiles.scan(
                     replica.node().machine.disk(),
                     log,
@@ -259,9 +258,7 @@ final class TierLedger {
         ObservedPartition partition = replica.partition();
         seen.logStart = replica.log().logStartOffset();
         noteDeletedTopics();
-        if (!Exemption.FORKED_TIERED_LOG.appliesIf(partition.hasLost())
-                && !partition.isTopicDeleted()
-                && seen.logStart > partition.retainedFrom()) {
+        if (!partition.isTopicDeleted() && seen.logStart > partition.retainedFrom()) {
             partition.checkExpired(
                     replica.node(),
                     seen.logStart,
