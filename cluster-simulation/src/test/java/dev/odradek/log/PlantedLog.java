@@ -27,6 +27,11 @@ public final class PlantedLog {
         return new EpochEndOffset(epoch, leaders.logEndOffset());
     }
 
+    public static boolean truncateAndCommit(PartitionLog log, long highWatermark) {
+        log.truncateTo(Math.max(highWatermark, log.logStartOffset()));
+        return log.highWatermark(highWatermark);
+    }
+
     public static long noneUnstable(ProducerStates producers) {
         return -1;
     }

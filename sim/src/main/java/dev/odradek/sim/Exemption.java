@@ -55,7 +55,7 @@ public enum Exemption {
     // Replication and durability
 
     COMPACTED_COPY_RESTARTS(
-            "HighWatermarkMonotone",
+            "HighWatermarkMonotone, NoNeedlessTruncation",
             "a replica of a compacted topic that empties its log outside the ISR and the ELR",
             "An unfinished copy starts over with a new leader, as planned-moves.md states"),
 
@@ -79,7 +79,7 @@ public enum Exemption {
             "a leader epoch that no published image has shown, which counts as a failover, and as unclean if the topic allows that",
             "One image can contain several elections, and a broker applies an image before it publishes it"),
     IMPAIRED_REPLICA(
-            "CommittedOnAllInSync, CommittedIsFlushed",
+            "CommittedOnAllInSync, CommittedIsFlushed, NoNeedlessTruncation",
             "a replica that has lost committed records with a power failure or its files, until it is in sync again",
             "The controller learns of the loss only when the broker registers"),
 
@@ -88,14 +88,19 @@ public enum Exemption {
             "a log outside its assigned directory, whose disk has had a fault, on a broker that is still starting",
             "One disk has returned with an old copy, and another has failed with the current one. The broker leaves the ISR and the ELR when it registers"),
 
+    REPLICA_CREATED_AGAIN(
+            "NoNeedlessTruncation",
+            "a new, empty log on a broker that once lost the assignment, or a log in another directory after a disk fault",
+            "It is another copy, and was never cut"),
+
     DELETION_MISSED(
             "DeletedRecordsStayDeleted",
             "a leader that was outside the ISR during the request, or has lost its checkpoint since",
             "As in Kafka, DeleteRecords waits only for live replicas"),
 
     COMPACTED_BEFORE_COPY(
-            "CommittedEpochsAgree",
-            "an older epoch at a high watermark that lies in a gap of a compacted log",
+            "CommittedEpochsAgree, NoNeedlessTruncation",
+            "an older epoch in a gap of a compacted log, at a high watermark or where a leader reports a divergence",
             "A follower learns an epoch from its first batch that the leader still has"),
 
     EMPTY_LOG_RESTARTS(

@@ -11,6 +11,7 @@ import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.invariant.DeletedPrefix;
 import dev.odradek.broker.simulation.invariant.History;
 import dev.odradek.broker.simulation.invariant.Lineage;
+import dev.odradek.broker.simulation.invariant.LogTail;
 import dev.odradek.broker.simulation.invariant.ReplicationLedger;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterPlan;
@@ -130,6 +131,20 @@ class TamperedClusterTest {
 
         DeletedPrefix.LOG_START_JUSTIFIED.assertViolatedBy(
                 () -> tamper(FOLLOWER, log -> log.deleteRecordsBefore(2)));
+    }
+
+    @Test
+    void detectsTruncationOfUncommittedRecordThatTheLeaderHas() {
+        cluster.cut(LEADER, FOLLOWER);
+        tamper(
+                LEADER,
+                log -> {
+                    append(log, RECORDS);
+                    append(logOf(FOLLOWER), RECORDS);
+                });
+
+        LogTail.NO_NEEDLESS_TRUNCATION.assertViolatedBy(
+                () -> tamper(FOLLOWER, log -> log.truncateTo(RECORDS)));
     }
 
     @Test

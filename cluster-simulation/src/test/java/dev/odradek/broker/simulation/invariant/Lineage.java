@@ -20,7 +20,10 @@ public final class Lineage {
         private final LeaderEpochs epochs;
         // The lowest committed offset that the election of this leader was permitted to lose.
         private final long mayLoseFrom;
+        // As the leader's log reports them, which lacks those of deleted and compacted records.
+        LeaderEpochs logEpochs = LeaderEpochs.EMPTY;
         long logStart;
+        long localStart;
         long logEnd;
 
         private Term(int epoch, int leaderId, LeaderEpochs epochs, long mayLoseFrom) {
@@ -33,6 +36,16 @@ public final class Lineage {
         /// Returns the offset before which both leaders have the same records.
         long sharedWith(Term other) {
             return equals(other) ? Long.MAX_VALUE : epochs.divergence(other.epochs, 0);
+        }
+
+        boolean hasRecord(long offset, int recordEpoch) {
+            return offset < logEnd && epochs.epochForOffset(offset) == recordEpoch;
+        }
+
+        @Override
+        public String toString() {
+            return "broker %d with offsets %d to %d in %s"
+                    .formatted(leaderId, localStart, logEnd, epochs);
         }
     }
 

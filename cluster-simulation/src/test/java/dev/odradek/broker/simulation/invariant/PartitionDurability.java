@@ -20,6 +20,7 @@ import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,7 @@ public final class PartitionDurability {
     private final TreeSet<Long> electionRequestsMs = new TreeSet<>();
     private final Map<Integer, Integer> leadersByEpoch = new TreeMap<>();
     private final TreeSet<Integer> everDamaged = new TreeSet<>();
+    private final TreeSet<Integer> everRemoved = new TreeSet<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private @Nullable PartitionRegistration registration;
     private @Nullable PartitionLog leaderLog;
@@ -87,6 +89,7 @@ public final class PartitionDurability {
         exposure.limitCopies(minIsr(now));
         if (before != null && !now.replicas().containsAll(before.replicas())) {
             exposure.limitCopies(now.isr().size() + now.elr().size());
+            everRemoved.addAll(Replicas.without(before.replicas(), now.replicas()));
         }
         deleted.retainHolders(now.replicas());
         allowsUncleanElections |=
@@ -176,7 +179,10 @@ public final class PartitionDurability {
     /// must not matter.
     void onPowerCut(ClusterNode node) {
         if (!flushesEachRecord && isReplica(node)) {
-            exposure.onShortened(node.id, ReplicaFiles.intactEnd(node, name, lineage::epochAt));
+            Path directory = ReplicaFiles.directory(node, name);
+            exposure.onShortened(
+                    node.id,
+                    ReplicaFiles.intactEnd(node.machine.disk(), directory, lineage::epochAt));
         }
     }
 
@@ -210,7 +216,9 @@ public final class PartitionDurability {
         if (term == null) {
             term = begin(node, log, leading);
         }
+        term.logEpochs = log.epochs();
         term.logStart = log.logStartOffset();
+        term.localStart = log.localStartOffset();
         term.logEnd = Math.max(term.logEnd, log.logEndOffset());
         judge(lineage.commit(term, log.highWatermark()), node, leading);
         // docs/reference/remote-log-metadata.md promises flushes, whatever the configuration is.
@@ -313,6 +321,16 @@ public final class PartitionDurability {
     boolean isEligible(int brokerId) {
         return registration != null
                 && (registration.isr().contains(brokerId) || registration.elr().contains(brokerId));
+    }
+
+    /// Whether a reassignment or the deletion of the topic has ever removed a broker's replica.
+    boolean wasRemovedFrom(int brokerId) {
+        return registration == null || everRemoved.contains(brokerId);
+    }
+
+    /// Whether a replica is in the state of [Exemption#COMPACTED_COPY_RESTARTS].
+    boolean mayRestartCopy(int brokerId, PartitionLog log) {
+        return isCompacted && log.logStartOffset() == log.logEndOffset() && !isEligible(brokerId);
     }
 
     public boolean isCompacted() {

@@ -56,6 +56,7 @@ public final class ReplicationLedger {
     /// The state of a node at its last inspection.
     private static final class NodeObservation {
         private final Map<Partition, ReplicaObservation> replicas = new IdentityHashMap<>();
+        private final Map<PartitionDurability, LogTail> tails = new IdentityHashMap<>();
         private @Nullable SimProcess process;
         private long steps;
         private int powerCuts;
@@ -66,7 +67,9 @@ public final class ReplicationLedger {
     /// The state of a replica at its last inspection.
     private static final class ReplicaObservation {
         private final PartitionDurability known;
+        private final LogTail tail;
         private long logStart;
+        private long localStart;
         private long logEnd;
         private long highWatermark;
         private long committed;
@@ -81,8 +84,9 @@ public final class ReplicationLedger {
         // flushes.
         private boolean logsOpened;
 
-        ReplicaObservation(PartitionDurability known) {
+        ReplicaObservation(PartitionDurability known, LogTail tail) {
             this.known = known;
+            this.tail = tail;
         }
     }
 
@@ -130,6 +134,7 @@ public final class ReplicationLedger {
         if (!process.equals(seen.process)) {
             seen.process = process;
             seen.replicas.clear();
+            seen.tails.values().forEach(LogTail::onProcessStart);
         } else if (seen.hasEnded || (seen.steps == process.steps() && !process.hasEnded())) {
             return;
         }
@@ -140,17 +145,22 @@ public final class ReplicationLedger {
             // A leader may have responded to clients in the step in which it crashed.
             node.lastPartitions()
                     .forEach(partition ->
-                            followLeader(node, partition, observation(seen, partition)));
+                            followLeader(node, partition, observation(node, seen, partition)));
         } else {
             inspectReplicas(node, seen);
         }
     }
 
-    private ReplicaObservation observation(NodeObservation node, Partition partition) {
-        ReplicaObservation seen = node.replicas.get(partition);
+    private ReplicaObservation observation(
+            ClusterNode node, NodeObservation observed, Partition partition) {
+        ReplicaObservation seen = observed.replicas.get(partition);
         if (seen == null) {
-            seen = new ReplicaObservation(durability.of(partition));
-            node.replicas.put(partition, seen);
+            PartitionDurability known = durability.of(partition);
+            LogTail tail =
+                    observed.tails.computeIfAbsent(
+                            known, _ -> new LogTail(node, known, partition.log()));
+            seen = new ReplicaObservation(known, tail);
+            observed.replicas.put(partition, seen);
         }
         return seen;
     }
@@ -161,8 +171,10 @@ public final class ReplicationLedger {
                 && (seen.logEnd != log.logEndOffset()
                         || seen.highWatermark != log.highWatermark()
                         || seen.logStart != log.logStartOffset()
+                        || seen.localStart != log.localStartOffset()
                         || !Objects.equals(leading, seen.leadership))) {
             seen.logStart = log.logStartOffset();
+            seen.localStart = log.localStartOffset();
             seen.logEnd = log.logEndOffset();
             if (seen.known.lineage.term(leading.epoch()) instanceof Lineage.Term term
                     && term.leaderId != node.id) {
@@ -185,7 +197,7 @@ public final class ReplicationLedger {
             copies += each.partitions().size();
         }
         for (Partition partition : node.partitions()) {
-            ReplicaObservation seen = observation(observed, partition);
+            ReplicaObservation seen = observation(node, observed, partition);
             followLeader(node, partition, seen);
             PartitionLog log = partition.log();
             long highWatermark = log.highWatermark();
@@ -215,6 +227,7 @@ public final class ReplicationLedger {
                 seen.peak = highWatermark;
                 seen.wasEmptyAtPeak = log.logStartOffset() == log.logEndOffset();
             }
+            seen.tail.inspect(partition);
             if (log.logStartOffset() > seen.known.deleted.retainedFrom()) {
                 onUnexplainedLogStart(node, log, seen.known);
             }
@@ -259,9 +272,7 @@ public final class ReplicationLedger {
         if (highWatermark < seen.peak
                 && (Exemption.PERMITTED_LOSS.appliesIf(known.isLost(seen.peak - 1, 0))
                         || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
-                                known.isCompacted()
-                                        && log.logStartOffset() == log.logEndOffset()
-                                        && !known.isEligible(node.id)))) {
+                                known.mayRestartCopy(node.id, log)))) {
             seen.peak = highWatermark;
         }
         check(

@@ -97,10 +97,7 @@ public final class ReplicaFiles {
     /// batch that is invalid or not the expected one.
     ///
     /// @param epochs returns the expected leader epoch at an offset
-    public static long intactEnd(
-            ClusterNode node, TopicPartition partition, LongToIntFunction epochs) {
-        SimDisk disk = node.machine.disk();
-        Path directory = directory(node, partition);
+    public static long intactEnd(SimDisk disk, @Nullable Path directory, LongToIntFunction epochs) {
         List<Path> segments =
                 (directory == null || !hasTopicId(disk, directory))
                         ? List.of()

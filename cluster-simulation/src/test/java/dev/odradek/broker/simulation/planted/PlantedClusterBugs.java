@@ -8,6 +8,7 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.simulation.invariant.History;
+import dev.odradek.broker.simulation.invariant.LogTail;
 import dev.odradek.broker.simulation.invariant.ReplicationLedger;
 import dev.odradek.broker.simulation.node.Timeline;
 import dev.odradek.sim.planted.CodeEdit;
@@ -27,7 +28,17 @@ final class PlantedClusterBugs {
                                             "<init>",
                                             "topicId",
                                             "broker.replica.PlantedReplica#truncatedToHighWatermark"))
-                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 4, BUILD),
+                            .foundBy(LogTail.NO_NEEDLESS_TRUNCATION, 4, BUILD),
+                    bug(1, "RECOVERED_TO_THE_HIGH_WATERMARK")
+                            .describedAs(
+                                    "a broker drops the records after its checkpointed high watermark when it starts")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.node.LogLoading",
+                                            "loadOne",
+                                            "highWatermark",
+                                            "log.PlantedLog#truncateAndCommit"))
+                            .foundBy(LogTail.NO_NEEDLESS_TRUNCATION, 1, LONG),
                     bug(2, "FOREIGN_EPOCH_TRUSTED")
                             .describedAs(
                                     "KIP-279: a follower keeps its end of an epoch that the leader never had")
