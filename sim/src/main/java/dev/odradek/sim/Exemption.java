@@ -80,7 +80,7 @@ public enum Exemption {
             "One image can contain several elections, and a broker applies an image before it publishes it"),
     IMPAIRED_REPLICA(
             "CommittedOnAllInSync, CommittedIsFlushed, NoNeedlessTruncation",
-            "a replica that has lost committed records with a power failure or its files, until it is in sync again",
+            "the records that a replica has had and lost with a power failure or its files, until it is in sync again",
             "The controller learns of the loss only when the broker registers"),
 
     OLD_COPY_BEFORE_REGISTRATION(

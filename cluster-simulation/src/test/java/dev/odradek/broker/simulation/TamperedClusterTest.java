@@ -90,6 +90,23 @@ class TamperedClusterTest {
     }
 
     @Test
+    void detectsCommitWithoutDamagedFollower() {
+        cluster.durability.of(ORDERS).orElseThrow().exposure.onDamaged(FOLLOWER, 0, 0);
+
+        ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC.assertViolatedBy(
+                () -> tamper(LEADER, log -> commit(log, RECORDS)));
+    }
+
+    @Test
+    void detectsHighWatermarkThatFallsBelowTheSuccessorsOfLostRecords() {
+        var loss = new Lineage.Loss(0, RECORDS, 0, true);
+        cluster.durability.of(ORDERS).orElseThrow().losses.add(loss);
+
+        ReplicationLedger.HIGH_WATERMARK_MONOTONE.assertViolatedBy(
+                () -> tamper(FOLLOWER, log -> forceHighWatermark(log, 1L)));
+    }
+
+    @Test
     void detectsCommitBeforeRequiredFlush() {
         Consumer<PartitionLog> commitOnBoth =
                 log -> {

@@ -181,7 +181,7 @@ public final class PartitionReader {
     private boolean mayBeOutsideLog() {
         long retainedFrom = missing.retainedFrom(partition);
         return Exemption.DELETED_RECORDS.appliesIf(retainedFrom > 0 && position <= retainedFrom)
-                || Exemption.PERMITTED_LOSS.appliesIf(missing.isLost(partition, position - 1));
+                || Exemption.PERMITTED_LOSS.appliesIf(missing.isLostRecord(partition, position - 1, lastEpoch));
     }
 
     /// @return false if it has stopped at a damaged batch

@@ -22,6 +22,8 @@ public final class DeletedPrefix {
     private final Set<Integer> holders = new TreeSet<>();
     private long retainedFrom;
     private long acknowledged;
+    // Whether a loss since then has reached below `acknowledged`, so that replicas start lower.
+    private boolean isUndercut;
     private boolean mayBeRevived;
 
     void discardBefore(long offset) {
@@ -32,6 +34,7 @@ public final class DeletedPrefix {
     void onAcknowledged(long offset, List<Integer> liveReplicas) {
         if (offset > acknowledged) {
             acknowledged = offset;
+            isUndercut = false;
             holders.clear();
             holders.addAll(liveReplicas);
         }
@@ -49,6 +52,10 @@ public final class DeletedPrefix {
                 retainedFrom);
     }
 
+    void onLoss(long fromOffset) {
+        isUndercut |= fromOffset < acknowledged;
+    }
+
     void onCheckpointLost(int brokerId) {
         holders.remove(brokerId);
         mayBeRevived = true;
@@ -59,11 +66,11 @@ public final class DeletedPrefix {
     }
 
     /// @throws ViolationException if the new leader serves records that it has deleted
-    void onElected(TopicPartition partition, int leaderId, long logStart, boolean hasLostRecords) {
+    void onElected(TopicPartition partition, int leaderId, long logStart) {
         ViolationException.check(
                 logStart >= acknowledged
                         || Exemption.DELETION_MISSED.appliesIf(!holders.contains(leaderId))
-                        || Exemption.PERMITTED_LOSS.appliesIf(hasLostRecords),
+                        || Exemption.PERMITTED_LOSS.appliesIf(isUndercut),
                 DELETED_STAY_DELETED,
                 "broker %d leads %s from offset %d, although it deleted the records before %d",
                 leaderId,

@@ -78,6 +78,11 @@ public final class Durability implements MissingRecords {
     }
 
     @Override
+    public boolean isLostRecord(TopicPartition partition, long offset, int epoch) {
+        return of(partition).map(each -> each.isLostRecord(offset, epoch)).orElse(false);
+    }
+
+    @Override
     public boolean isLostInFailover(TopicPartition partition, long offset) {
         return of(partition).map(each -> each.isLostInFailover(offset)).orElse(false);
     }

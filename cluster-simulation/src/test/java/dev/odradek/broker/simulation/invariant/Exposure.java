@@ -18,8 +18,14 @@ public final class Exposure {
     private final Map<Integer, Long> damagedFrom = new TreeMap<>();
     // For each replica, the base offsets of all batches that were ever damaged on it.
     private final Map<Integer, Set<Long>> everDamaged = new TreeMap<>();
+    // For each replica, the highest log end offset that it has had.
+    private final Map<Integer, Long> reached = new TreeMap<>();
     // The number of replicas that must lose a committed record before the partition may.
     private int copies = 1;
+
+    void onLogEnd(int brokerId, long endOffset) {
+        reached.merge(brokerId, endOffset, Math::max);
+    }
 
     /// Notes that a replica has lost the end of its log, or all of it.
     public void onShortened(int brokerId, long endOffset) {
@@ -69,6 +75,12 @@ public final class Exposure {
                         intactUntil.getOrDefault(brokerId, NOTHING),
                         damagedFrom.getOrDefault(brokerId, NOTHING))
                 < offset;
+    }
+
+    /// Whether a replica has once had all records before `offset`, and may have lost some. No fault
+    /// explains the lack of a record that it never had.
+    boolean hasLostBefore(int brokerId, long offset) {
+        return isImpairedBefore(brokerId, offset) && offset <= reached.getOrDefault(brokerId, 0L);
     }
 
     /// Returns the lowest offset that enough replicas have lost, or [#NOTHING].

@@ -49,6 +49,8 @@ public final class History implements ValueSink {
         final Set<Long> valuesRead = new HashSet<>();
         // By value: the number of losses before it was first sent.
         final Map<Long, Integer> earlierLosses = new HashMap<>();
+        // By offset: MissingRecords.retainedFrom when a client first saw its value.
+        final Map<Long, Long> retainedWhenSeen = new HashMap<>();
         long readTo;
     }
 
@@ -139,7 +141,7 @@ public final class History implements ValueSink {
     public boolean mayBeMissing(TopicPartition partition, long value, long offset) {
         return Exemption.DELETED_RECORDS.appliesIf(
                         Math.max(0, offset) < missing.retainedFrom(partition))
-                || isLost(partition, value, offset);
+                || isExcusedByLoss(partition, value, offset);
     }
 
     /// Whether a value that was committed in any partition may be deleted or lost.
@@ -150,22 +152,31 @@ public final class History implements ValueSink {
                                 && mayBeMissing(each.getKey(), value, offset));
     }
 
+    /// Whether a consumer must wait for a value. This excuses no check, so no exemption counts it.
+    private boolean isAwaited(TopicPartition partition, long value, long offset) {
+        return offset >= missing.retainedFrom(partition) && !isLost(partition, value, offset);
+    }
+
+    private boolean isExcusedByLoss(TopicPartition partition, long value, long offset) {
+        return Exemption.PERMITTED_LOSS.appliesIf(isLost(partition, value, offset));
+    }
+
     private boolean isLost(TopicPartition partition, long value, long offset) {
         int earlier = of(partition).earlierLosses.getOrDefault(value, 0);
-        return Exemption.PERMITTED_LOSS.appliesIf(
-                offset < 0
-                        ? missing.losses(partition) > earlier
-                        : missing.isLost(partition, offset, earlier));
+        return offset < 0
+                ? missing.losses(partition) > earlier
+                : missing.isLost(partition, offset, earlier);
     }
 
     private void place(TopicPartition partition, long value, long offset) {
         Partition known = of(partition);
         Long other = known.valueAt.get(offset);
-        if (other == null || other == value || isLost(partition, other, offset)) {
+        if (other == null || (other != value && isExcusedByLoss(partition, other, offset))) {
             known.valueAt.put(offset, value);
+            known.retainedWhenSeen.put(offset, missing.retainedFrom(partition));
         } else {
             ViolationException.check(
-                    isLost(partition, value, offset),
+                    other == value || isExcusedByLoss(partition, value, offset),
                     OFFSETS_AGREE,
                     "%s offset %d has value %x for one client and %x for another",
                     partition,
@@ -210,7 +221,7 @@ public final class History implements ValueSink {
         Partition known = of(partition);
         return missing.losses(partition) == 0
                 || known.valueAt.reversed().entrySet().stream()
-                        .filter(each -> !mayBeMissing(partition, each.getValue(), each.getKey()))
+                        .filter(each -> isAwaited(partition, each.getValue(), each.getKey()))
                         .limit(1)
                         .allMatch(each -> known.valuesRead.contains(each.getValue()));
     }
@@ -230,7 +241,7 @@ public final class History implements ValueSink {
 
     public boolean endsBefore(TopicPartition partition, long offset) {
         for (Map.Entry<Long, Long> each : of(partition).valueAt.tailMap(offset).entrySet()) {
-            if (!mayBeMissing(partition, each.getValue(), each.getKey())) {
+            if (isAwaited(partition, each.getValue(), each.getKey())) {
                 return false;
             }
         }
@@ -304,11 +315,14 @@ public final class History implements ValueSink {
                 return;
             }
             var earlier = offsetsByProducer.computeIfAbsent(producer, _ -> new TreeMap<>());
+            // A deletion does not excuse an order that clients have seen before it.
+            long retainedFrom = known.retainedWhenSeen.getOrDefault(offset, 0L);
             earlier.tailMap(value)
                     .forEach((overtaking, itsOffset) ->
                             ViolationException.check(
-                                    mayBeMissing(partition, overtaking, itsOffset)
-                                            || mayBeMissing(partition, value, offset),
+                                    Exemption.DELETED_RECORDS.appliesIf(itsOffset < retainedFrom)
+                                            || isExcusedByLoss(partition, overtaking, itsOffset)
+                                            || isExcusedByLoss(partition, value, offset),
                                     ORDER_KEPT,
                                     "%s has value %x at offset %d after %x",
                                     partition,

@@ -50,7 +50,9 @@ public final class Lineage {
     }
 
     /// Committed records that the newest leader lacks.
-    public record Loss(long from, long until, boolean isPermitted) {
+    ///
+    /// @param epoch the epoch of that leader; the lost records are older
+    public record Loss(long from, long until, int epoch, boolean isPermitted) {
         boolean contains(long offset) {
             return from <= offset && offset < until;
         }
@@ -72,7 +74,7 @@ public final class Lineage {
             return null;
         }
         long kept = term.sharedWith(replaced);
-        var loss = new Loss(kept, committed, kept >= mayLoseFrom);
+        var loss = new Loss(kept, committed, epoch, kept >= mayLoseFrom);
         committed = kept;
         return loss;
     }
@@ -89,6 +91,7 @@ public final class Lineage {
         return new Loss(
                 kept,
                 highWatermark,
+                terms.lastKey(),
                 terms.tailMap(term.epoch, false).values().stream()
                         .anyMatch(later -> kept >= later.mayLoseFrom));
     }
@@ -107,7 +110,7 @@ public final class Lineage {
     }
 
     /// Returns the epoch of the newest leader's record at an offset, or -1 before the first term.
-    int epochAt(long offset) {
+    public int epochAt(long offset) {
         return terms.isEmpty() ? -1 : terms.lastEntry().getValue().epochs.epochForOffset(offset);
     }
 

@@ -49,6 +49,8 @@ public final class LogTail {
         int currentEpoch = replica.leadership().epoch();
         if (current.logEndOffset() < end) {
             checkTruncation(current, currentEpoch);
+        } else if (current.logEndOffset() > end) {
+            known.exposure.onLogEnd(node.id, current.logEndOffset());
         }
         log = current;
         epochs = current.epochs();

@@ -38,6 +38,11 @@ public interface MissingRecords {
         return isLost(partition, offset, 0);
     }
 
+    /// Like [#isLost], for the record of one leader epoch. A later one at that offset is not lost.
+    default boolean isLostRecord(TopicPartition partition, long offset, int epoch) {
+        return isLost(partition, offset);
+    }
+
     /// Whether a leader change without a handover has dropped a record at this offset.
     default boolean isLostInFailover(TopicPartition partition, long offset) {
         return false;

@@ -259,7 +259,7 @@ public final class PartitionDurability {
             failoverEpochs.add(epoch);
         }
         if (epoch > replacedEpoch) {
-            deleted.onElected(name, node.id, log.logStartOffset(), !losses.isEmpty());
+            deleted.onElected(name, node.id, log.logStartOffset());
         }
         return requireNonNull(lineage.term(epoch));
     }
@@ -279,6 +279,7 @@ public final class PartitionDurability {
                     node,
                     leading);
             losses.add(loss);
+            deleted.onLoss(loss.from());
         }
     }
 
@@ -341,6 +342,11 @@ public final class PartitionDurability {
     boolean isLost(long offset, int earlierLosses) {
         return losses.size() > earlierLosses
                 && losses.stream().skip(earlierLosses).anyMatch(loss -> loss.contains(offset));
+    }
+
+    /// See [MissingRecords#isLostRecord].
+    boolean isLostRecord(long offset, int epoch) {
+        return losses.stream().anyMatch(loss -> loss.contains(offset) && epoch < loss.epoch());
     }
 
     /// See [MissingRecords#isLostInFailover].

@@ -1,7 +1,9 @@
 package dev.odradek.broker.simulation.invariant;
 
 import dev.odradek.wire.TopicPartition;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /// Constructed histories of producers and consumers that the checks must reject.
@@ -58,6 +60,26 @@ class RecordHistoriesTest {
         history.read(ORDERS, 10, 1);
 
         History.ORDER_KEPT.assertViolatedBy(history::check);
+    }
+
+    @Test
+    void detectsReorderingOfRecordsThatAreDeletedLater() {
+        var retainedFrom = new AtomicLong();
+        var deleting = new History(_ -> retainedFrom.get());
+        deleting.read(ORDERS, 11, 0);
+        deleting.read(ORDERS, 10, 1);
+        retainedFrom.set(2);
+
+        History.ORDER_KEPT.assertViolatedBy(deleting::check);
+    }
+
+    @Test
+    void detectsDeletedRecordsThatReturnAfterALossOfLaterOnes() {
+        var deleted = new DeletedPrefix();
+        deleted.onAcknowledged(10, List.of(1));
+        deleted.onLoss(10);
+
+        DeletedPrefix.DELETED_STAY_DELETED.assertViolatedBy(() -> deleted.onElected(ORDERS, 1, 0));
     }
 
     @Test

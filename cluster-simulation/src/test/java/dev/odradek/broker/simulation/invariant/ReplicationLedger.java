@@ -8,6 +8,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ReplicaFiles;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
@@ -73,8 +74,9 @@ public final class ReplicationLedger {
         private long logEnd;
         private long highWatermark;
         private long committed;
-        // The highest high watermark so far, and whether the log was empty when it last had it.
+        // The highest high watermark so far, and the state of the log when it last had it.
         private long peak;
+        private LeaderEpochs epochsAtPeak = LeaderEpochs.EMPTY;
         private boolean wasEmptyAtPeak;
         private @Nullable Leadership leadership;
         // The leader learned of a change before its metadata showed the ELR.
@@ -142,10 +144,12 @@ public final class ReplicationLedger {
         seen.hasEnded = process.hasEnded();
         durability.onImage(node.lastImage());
         if (seen.hasEnded) {
-            // A leader may have responded to clients in the step in which it crashed.
-            node.lastPartitions()
-                    .forEach(partition ->
-                            followLeader(node, partition, observation(node, seen, partition)));
+            // A replica may have responded or fetched in the step in which it crashed.
+            for (Partition partition : node.lastPartitions()) {
+                ReplicaObservation last = observation(node, seen, partition);
+                followLeader(node, partition, last);
+                last.known.exposure.onLogEnd(node.id, partition.log().logEndOffset());
+            }
         } else {
             inspectReplicas(node, seen);
         }
@@ -225,6 +229,7 @@ public final class ReplicationLedger {
             }
             if (highWatermark >= seen.peak) {
                 seen.peak = highWatermark;
+                seen.epochsAtPeak = log.epochs();
                 seen.wasEmptyAtPeak = log.logStartOffset() == log.logEndOffset();
             }
             seen.tail.inspect(partition);
@@ -270,7 +275,7 @@ public final class ReplicationLedger {
         PartitionDurability known = seen.known;
         PartitionLog log = partition.log();
         if (highWatermark < seen.peak
-                && (Exemption.PERMITTED_LOSS.appliesIf(known.isLost(seen.peak - 1, 0))
+                && (Exemption.PERMITTED_LOSS.appliesIf(known.isLostRecord(seen.peak - 1, seen.epochsAtPeak.epochForOffset(seen.peak - 1)))
                         || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
                                 known.mayRestartCopy(node.id, log)))) {
             seen.peak = highWatermark;
@@ -310,7 +315,7 @@ public final class ReplicationLedger {
                             epoch == -1
                                     && expected != NOT_COMMITTED
                                     && known.deleted.mayBeRevived(highWatermark - 1))
-                    && !Exemption.PERMITTED_LOSS.appliesIf(known.isLost(highWatermark - 1, 0))) {
+                    && !Exemption.PERMITTED_LOSS.appliesIf(known.isLostRecord(highWatermark - 1, epoch))) {
                 check(
                         false,
                         COMMITTED_EPOCHS_AGREE,
@@ -434,7 +439,7 @@ public final class ReplicationLedger {
         boolean holds = complete && !(knowsItsFlushes && copy.log().awaitsFlush(committed));
         if (!holds
                 && !Exemption.IMPAIRED_REPLICA.appliesIf(
-                        exposure.isImpairedBefore(node.id, committed))) {
+                        exposure.hasLostBefore(node.id, committed))) {
             check(
                     false,
                     complete ? COMMITTED_IS_FLUSHED : COMMITTED_ON_ALL_IN_SYNC,
