@@ -142,8 +142,8 @@ public enum Exemption {
 
     COMPACTED_RECORDS_LOST(
             "CompactionKeepsLatestValues, AbortedRecordsUnread",
-            "a compacted partition after a permitted loss",
-            "The cleaner may have removed older values in favor of the lost ones"),
+            "the keys of lost records in a compacted partition, and of transactions whose marker was lost",
+            "The cleaner may have removed older values in favor of the lost ones, or obeyed the marker"),
 
     CLEANED_BEFORE_INSPECTION(
             "CompactionKeepsLatestValues, CompactionIsInvisible",

@@ -1,5 +1,7 @@
 package dev.odradek.broker.simulation.workload.compaction;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.simulation.client.ClusterAdmin;
 import dev.odradek.broker.simulation.client.ClusterClient;
@@ -12,9 +14,10 @@ import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.cluster.Trait;
 import dev.odradek.broker.simulation.cluster.Workload;
 import dev.odradek.broker.simulation.invariant.History;
+import dev.odradek.broker.simulation.invariant.LogBranches;
+import dev.odradek.broker.simulation.invariant.PartitionDurability;
 import dev.odradek.broker.simulation.invariant.RecordSink;
 import dev.odradek.broker.simulation.invariant.ReplicaContents;
-import dev.odradek.broker.simulation.invariant.TransactionHistory;
 import dev.odradek.broker.simulation.invariant.UnnoticedLag;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterSetup;
@@ -30,6 +33,7 @@ import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordCursor;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -54,7 +58,11 @@ public final class CompactionWorkload implements Workload, RecordSink {
     private final TransactionalWork transactions;
     private final boolean hasTransactions;
     // Every batch that was ever committed.
-    private final KeyValueLog committed = new KeyValueLog();
+    private final LogBranches batches = new LogBranches();
+    // By broker ID: the offset before which its batches are among those.
+    private final Map<Integer, Long> recordedUntil = new HashMap<>();
+    // By offset: the keys that the consumer has received.
+    private final Map<Long, Long> keysRead = new TreeMap<>();
     private final UnnoticedLag lag = new UnnoticedLag(PARTITION);
     private long readTo;
     private boolean isStopped;
@@ -92,20 +100,24 @@ public final class CompactionWorkload implements Workload, RecordSink {
                         each.log().highWatermark(),
                         cluster.state.nodes(),
                         cluster.clock.monotonicMs());
-                if (each.log().highWatermark() > committed.endOffset() && !hasLostRecords()) {
-                    ReplicaFiles.scan(
-                            node.machine.disk(),
-                            each.log(),
-                            committed.endOffset(),
-                            each.log().highWatermark(),
-                            committed::append);
-                }
+                recordCommits(node, each.log());
             }
         }
     }
 
-    private boolean hasLostRecords() {
-        return Exemption.COMPACTED_RECORDS_LOST.appliesIf(cluster.durability.hasLost(PARTITION));
+    private void recordCommits(ClusterNode node, PartitionLog log) {
+        long from = recordedUntil.getOrDefault(node.id, 0L);
+        long until = log.highWatermark();
+        if (until > from && !batches.includes(log, until)) {
+            ReplicaFiles.scan(node.machine.disk(), log, from, until, batches::add);
+        }
+        if (until < from || (until > from && batches.includes(log, until))) {
+            recordedUntil.put(node.id, until);
+        }
+    }
+
+    private PartitionDurability durability() {
+        return cluster.durability.of(PARTITION).orElseThrow();
     }
 
     @Override
@@ -167,12 +179,7 @@ public final class CompactionWorkload implements Workload, RecordSink {
 
     @Override
     public void read(TopicPartition partition, RecordCursor record) {
-        ViolationException.check(
-                !committed.isAborted(record.offset()) || hasLostRecords(),
-                TransactionHistory.ABORTED_UNREAD,
-                "%s exposes the aborted record at offset %d",
-                partition,
-                record.offset());
+        keysRead.put(record.offset(), requireNonNull(record.key()).readLong());
     }
 
     @Override
@@ -182,14 +189,17 @@ public final class CompactionWorkload implements Workload, RecordSink {
 
     @Override
     public void checkRecovered() {
-        long end = committed.endOffset();
+        long end = durability().lineage.committed();
+        // A transaction whose marker was lost may wait for the operator.
+        long stableEnd =
+                cluster.durability.hasLost(PARTITION)
+                        ? Math.min(end, KeyValueLog.of(batches, durability()).firstOpenOffset())
+                        : end;
         boolean isRead =
-                readTo >= end
+                readTo >= stableEnd
                         && replicas().values().stream().allMatch(log -> log.highWatermark() == end);
         ViolationException.check(
-                producer.isDone()
-                        && transactions.areApplicationsDone()
-                        && (isRead || hasLostRecords()),
+                producer.isDone() && transactions.areApplicationsDone() && isRead,
                 Timeline.PROGRESS,
                 "%s is read up to offset %d of %d in %s: %s, transactions %s",
                 PARTITION,
@@ -202,11 +212,10 @@ public final class CompactionWorkload implements Workload, RecordSink {
 
     @Override
     public void check() {
-        if (hasLostRecords()) {
-            return;
-        }
         // The balancer may have added a replica since the recovery.
         cluster.timeline.awaitPassing(CHECK_MS, this::checkRecovered);
+        var committed = KeyValueLog.of(batches, durability());
+        keysRead.forEach((offset, key) -> committed.checkVisible(offset, key, PARTITION.toString()));
         replicas()
                 .forEach((id, log) -> {
                     if (Exemption.ISR_CHANGE_LEARNED_LATE.appliesIf(
