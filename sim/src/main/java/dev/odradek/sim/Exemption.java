@@ -149,20 +149,48 @@ public enum Exemption {
             "CompactionKeepsLatestValues, CompactionIsInvisible",
             "a superseded record of a follower that the check never saw on the leader",
             "Records can be committed and cleaned within one step, if tasks have waited for a lock"),
-    TRANSACTION_STATE_LOST(
-            "OffsetsMatchOutput, FencedProducersWriteNothing, ProducerEpochsMonotone, SequencesGapless",
-            "applications after a permitted loss in their partitions or in a coordinator's log",
-            "Committed offsets, epochs and sequence numbers go back with the logs that hold them"),
 
-    TRANSACTION_PRECEDES_LOSS(
-            "TransactionsWhole, CommittedRecordsRead",
-            "A transaction that began before a permitted loss",
+    // Transactions
+
+    REQUEST_SPANS_LOSS(
+            "FencedProducersWriteNothing, ProducerEpochsMonotone",
+            "A request of a transactional producer that was in flight during a permitted loss",
+            "Epochs go back with the logs that hold them"),
+
+    EPOCH_ASSIGNED_AGAIN(
+            "NoNeedlessAbort, SequencesGapless",
+            "A producer in an epoch that was in use before a permitted loss in its coordinator's log",
+            "Partitions remember that epoch, so they reject the producer or have it fenced"),
+
+    TRANSACTION_OUTCOME_LOST(
+            "TransactionsWhole, CommittedRecordsRead, NoNeedlessAbort",
+            "A transaction whose coordinator has lost records, if it was incomplete then or has also lost a marker",
             "Its commit may be lost in all logs after a consumer has read a part of it"),
 
     TRANSACTIONS_SHARE_AN_EPOCH(
-            "TransactionsWhole, AbortedRecordsUnread, CommittedRecordsRead",
-            "A producer without epoch bumps after a permitted loss in a cluster",
+            "TransactionsWhole, AbortedRecordsUnread, CommittedRecordsRead, NoNeedlessAbort",
+            "A transaction without epoch bumps that has lost a marker or its coordinator's state, or whose epoch was assigned again",
             "Without a common clock, nothing tells the transactions of one epoch apart"),
+
+    HANGING_TRANSACTION_GIVEN_UP(
+            "TransactionsWhole, CommittedRecordsRead, NoNeedlessAbort",
+            "A transaction that the operator has aborted, or that is aborted 30 seconds or more after it lost a marker",
+            "As durability.md states, neither the operator nor a leader waits for its outcome forever"),
+
+    TIMEOUT_BY_WALL_CLOCK(
+            "NoNeedlessAbort",
+            "A transaction whose coordinator has changed, after a clock has jumped",
+            "The new coordinator has only the wall clock to tell the transaction's age"),
+
+    REQUEST_ARRIVES_LATE(
+            "NoNeedlessAbort",
+            "One producer epoch for each InitProducerId request without a response, or other such request of a producer without epoch bumps",
+            "The coordinator cannot tell that its client has stopped waiting"),
+
+    COMMITTED_OFFSETS_LOST(
+            "OffsetsMatchOutput, CommittedOffsetsKept",
+            "A group that returns to an earlier committed offset after a permitted loss",
+            "The offset goes back with the log that holds it. Later commits must be kept"),
 
     ABORT_LOST_EVERYWHERE(
             "OnlyRequestedCommits",
@@ -221,7 +249,7 @@ public enum Exemption {
             "As in Kafka, such a task moves without a revocation. Commits for it in the old member epoch are rejected"),
 
     HEARTBEAT_TO_REPLACED_COORDINATOR(
-            "OneOwnerPerPartition, OneRolePerProcess",
+            "OneOwnerPerPartition, OneRolePerProcess, NoNeedlessRemoval",
             "A member whose latest heartbeats went to a coordinator that does not know of its successor yet",
             "As in Kafka, a heartbeat writes nothing, so it does not extend the session at the successor"),
 

@@ -12,6 +12,18 @@ public final class PlantedTransactions {
         return error != ErrorCode.NETWORK_EXCEPTION;
     }
 
+    static int halfTimeoutMs(TransactionMetadata open) {
+        return open.timeoutMs() / 2;
+    }
+
+    static void timeOutAtOnce(
+            ForcedAborts aborts,
+            String transactionalId,
+            TransactionMetadata open,
+            CoordinatorResult result) {
+        result.schedule(new ForcedAborts.TransactionTimeout(transactionalId), 0);
+    }
+
     public static void skipCommitWait(CoordinatorResult result, CommitCallback next) {
         next.onCommit(ErrorCode.NONE, result);
     }

@@ -202,6 +202,8 @@ public final class PartitionReader {
                     position);
             if (filter.isVisible(batch)) {
                 read(batch);
+            } else if (!batch.isControl() && cursor.open(batch).next()) {
+                sink.skipped(partition, cursor);
             }
             position = batch.nextOffset();
             lastEpoch = batch.partitionLeaderEpoch();

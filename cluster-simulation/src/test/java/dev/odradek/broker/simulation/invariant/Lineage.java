@@ -109,6 +109,11 @@ public final class Lineage {
         return terms.isEmpty() ? null : terms.lastEntry().getValue();
     }
 
+    /// Returns the epoch of the newest leader, or -1 before the first term.
+    public int newestEpoch() {
+        return terms.isEmpty() ? -1 : terms.lastKey();
+    }
+
     /// Returns the epoch of the newest leader's record at an offset, or -1 before the first term.
     public int epochAt(long offset) {
         return terms.isEmpty() ? -1 : terms.lastEntry().getValue().epochs.epochForOffset(offset);

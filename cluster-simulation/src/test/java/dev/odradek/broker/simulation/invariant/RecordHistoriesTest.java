@@ -11,7 +11,6 @@ class RecordHistoriesTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
     private final History history = new History();
-    private final TransactionHistory transactions = new TransactionHistory();
 
     @Test
     void detectsAcknowledgedRecordThatNoConsumerFinds() {
@@ -80,37 +79,5 @@ class RecordHistoriesTest {
         deleted.onLoss(10);
 
         DeletedPrefix.DELETED_STAY_DELETED.assertViolatedBy(() -> deleted.onElected(ORDERS, 1, 0));
-    }
-
-    @Test
-    void detectsCommittedTransactionUntilItIsWhollyVisible() {
-        write(10, 11).ended(true);
-
-        TransactionHistory.COMMITTED_READ.assertViolatedBy(this::checkTransactions);
-        transactions.read(ORDERS, 10, 0);
-        TransactionHistory.WHOLE_OR_NOT_AT_ALL.assertViolatedBy(this::checkTransactions);
-        transactions.read(ORDERS, 11, 1);
-        checkTransactions();
-    }
-
-    @Test
-    void detectsRecordsAndOffsetsOfAbortedTransaction() {
-        write(10).ended(false);
-        transactions.committedOffset("copier", 1);
-
-        TransactionHistory.ABORTED_UNREAD.assertViolatedBy(() -> transactions.read(ORDERS, 10, 0));
-        TransactionHistory.OFFSETS_MATCH_OUTPUT.assertViolatedBy(this::checkTransactions);
-    }
-
-    private TransactionHistory.Transaction write(long... values) {
-        var transaction = transactions.begun("copier", true, 0, 1);
-        for (long value : values) {
-            transactions.writes(transaction, value);
-        }
-        return transaction;
-    }
-
-    private void checkTransactions() {
-        transactions.check(_ -> false);
     }
 }

@@ -1,12 +1,12 @@
 package dev.odradek.broker.simulation.invariant;
 
+import dev.odradek.broker.simulation.invariant.Transaction.Outcome;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,7 +16,8 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /// Records the transaction outcomes that producers received and the records that `read_committed`
-/// consumers read, and checks the transaction invariants.
+/// consumers read, and checks the transaction invariants. A permitted loss excuses only the
+/// transactions that depend on the lost offsets.
 public final class TransactionHistory implements ValueSink {
     static final NamedInvariant WHOLE_OR_NOT_AT_ALL = NamedInvariant.of("TransactionsWhole");
     public static final NamedInvariant ABORTED_UNREAD = NamedInvariant.of("AbortedRecordsUnread");
@@ -28,128 +29,69 @@ public final class TransactionHistory implements ValueSink {
     public static final NamedInvariant EPOCHS_MONOTONE =
             NamedInvariant.of("ProducerEpochsMonotone");
 
+    public final ProducerEpochs epochs;
+    public final AbortCauses aborts;
+
+    private final CoordinatorFacts facts;
     private final Map<Long, Transaction> transactionOf = new HashMap<>();
     private final List<Transaction> transactions = new ArrayList<>();
+    private final List<Transaction> incomplete = new ArrayList<>();
     private final Map<TopicPartition, Long> readTo = new HashMap<>();
-    private final Map<String, Short> newestEpochs = new HashMap<>();
-    private final Map<Long, Short> epochs = new HashMap<>();
     private final Map<String, Long> committedOffsets = new TreeMap<>();
-    private boolean hasLost;
 
-    /// The outcome of a transaction, as far as its producer knows.
-    private enum Outcome {
-        /// No commit has been requested.
-        NONE,
-        COMMIT_REQUESTED,
-        COMMITTED,
-        ABORTED
-    }
-
-    /// Values that must be visible either all together or not at all.
-    public static final class Transaction {
-        private final String transactionalId;
-        private final long inputFrom;
-        private final long inputTo;
-        private final Set<Long> values = new HashSet<>();
-        private final Set<Long> read = new HashSet<>();
-        private final boolean hasOwnEpoch;
-        private Outcome end = Outcome.NONE;
-        private boolean precedesLoss;
-
-        private Transaction(
-                String transactionalId, boolean hasOwnEpoch, long inputFrom, long inputTo) {
-            this.transactionalId = transactionalId;
-            this.hasOwnEpoch = hasOwnEpoch;
-            this.inputFrom = inputFrom;
-            this.inputTo = inputTo;
-        }
-
-        public boolean mayBeCommitted() {
-            return end == Outcome.COMMIT_REQUESTED || end == Outcome.COMMITTED;
-        }
-
-        public void commitRequested() {
-            end = Outcome.COMMIT_REQUESTED;
-        }
-
-        public void ended(boolean committed) {
-            end = committed ? Outcome.COMMITTED : Outcome.ABORTED;
-        }
-
-        @Override
-        public String toString() {
-            return "transaction of %s with %d values, %d read, input from %d to %d, %s"
-                    .formatted(
-                            transactionalId, values.size(), read.size(), inputFrom, inputTo, end);
-        }
+    public TransactionHistory(CoordinatorFacts facts) {
+        this.facts = facts;
+        this.epochs = new ProducerEpochs(facts);
+        this.aborts = new AbortCauses(facts, epochs);
     }
 
     /// Records that a producer began a transaction.
     ///
     /// @param inputFrom the offset of the first input record of the transaction
     /// @param inputTo the input offset that the transaction commits
-    public Transaction begun(
-            String transactionalId, boolean hasOwnEpoch, long inputFrom, long inputTo) {
-        var transaction = new Transaction(transactionalId, hasOwnEpoch, inputFrom, inputTo);
+    public Transaction begun(TransactionOwner owner, long inputFrom, long inputTo) {
+        var transaction =
+                new Transaction(facts, owner, epochs.mayBeReused(owner), inputFrom, inputTo);
         transactions.add(transaction);
+        incomplete.add(transaction);
         return transaction;
     }
 
-    /// Records a permitted loss of records, markers or a coordinator's state.
-    public void onLoss() {
-        hasLost = true;
-        transactions.forEach(each -> each.precedesLoss = true);
-    }
-
-    /// Whether epochs, sequence numbers and committed offsets may have gone back.
-    public boolean mayHaveRegressed() {
-        return Exemption.TRANSACTION_STATE_LOST.appliesIf(hasLost);
-    }
-
-    private boolean mayShareEpoch(Transaction transaction) {
-        return Exemption.TRANSACTIONS_SHARE_AN_EPOCH.appliesIf(hasLost && !transaction.hasOwnEpoch);
-    }
-
     /// Records that a value is about to be written.
-    public void writes(Transaction transaction, long value) {
-        transaction.values.add(value);
+    public void writes(Transaction transaction, TopicPartition partition, long value) {
+        transaction.writes(partition, value);
         transactionOf.put(value, transaction);
+    }
+
+    /// Records that a write was acknowledged. The coordinator admits a transaction only after the
+    /// earlier ones of its transactional ID are complete.
+    public void written(Transaction transaction) {
+        List<Transaction> earlier =
+                incomplete.subList(0, Math.max(0, incomplete.indexOf(transaction)));
+        List<Transaction> complete =
+                earlier.stream().filter(each -> precedes(each.owner, transaction.owner)).toList();
+        complete.forEach(Transaction::completed);
+        incomplete.removeAll(complete);
+    }
+
+    private static boolean precedes(TransactionOwner one, TransactionOwner other) {
+        return one.transactionalId().equals(other.transactionalId())
+                && one.epoch() <= other.epoch();
     }
 
     public Transaction transactionOf(long value) {
         return Objects.requireNonNull(transactionOf.get(value));
     }
 
-    /// Records that a producer took over a transactional ID, or reinitialized after an error.
-    public void initialized(String transactionalId, short epoch) {
-        newestEpochs.merge(transactionalId, epoch, (a, b) -> a > b ? a : b);
+    /// Records a permitted loss of records, markers or a coordinator's state.
+    public void onLoss(TopicPartition partition, long fromOffset) {
+        epochs.onLoss(partition);
+        transactions.forEach(each -> each.onLoss(partition, fromOffset));
     }
 
-    /// Returns the newest epoch of a transactional ID, or -1 if it has not been initialized.
-    /// Producers with a lower epoch are fenced. No run is long enough to exhaust the epochs of a
-    /// producer ID.
-    public short newestEpoch(String transactionalId) {
-        return newestEpochs.getOrDefault(transactionalId, (short) -1);
-    }
-
-    /// Records that a coordinator assigned an epoch to a producer.
-    ///
-    /// @param before the highest epoch of the producer ID when the request was sent
-    public void epochAssigned(String transactionalId, long producerId, short epoch, int before) {
-        ViolationException.check(
-                epoch > before || mayHaveRegressed(),
-                EPOCHS_MONOTONE,
-                "%s received epoch %d for producer ID %d, which already had epoch %d",
-                transactionalId,
-                epoch,
-                producerId,
-                before);
-        epochs.merge(producerId, epoch, (a, b) -> a > b ? a : b);
-    }
-
-    /// Returns the highest epoch assigned so far, by producer ID.
-    public Map<Long, Short> epochs() {
-        return Map.copyOf(epochs);
+    /// Records that the operator is about to abort a producer's open transaction in a partition.
+    public void onOperatorAbort(TopicPartition partition, long producerId, short epoch) {
+        transactions.forEach(each -> each.onOperatorAbort(partition, producerId, epoch));
     }
 
     @Override
@@ -160,7 +102,9 @@ public final class TransactionHistory implements ValueSink {
             return;
         }
         ViolationException.check(
-                transaction.mayBeCommitted() || mayShareEpoch(transaction),
+                transaction.mayBeCommitted()
+                        || Exemption.TRANSACTIONS_SHARE_AN_EPOCH.appliesIf(
+                                transaction.mayShareEpoch()),
                 ABORTED_UNREAD,
                 "%s exposes value %x at offset %d of a %s",
                 partition,
@@ -168,6 +112,13 @@ public final class TransactionHistory implements ValueSink {
                 offset,
                 transaction);
         transaction.read.add(value);
+    }
+
+    @Override
+    public void skipped(TopicPartition partition, long value, long offset) {
+        if (transactionOf.get(value) instanceof Transaction transaction) {
+            aborts.skipped(transaction, partition, offset);
+        }
     }
 
     @Override
@@ -182,7 +133,7 @@ public final class TransactionHistory implements ValueSink {
 
     /// Returns the number of commits that were acknowledged to producers.
     public long committed() {
-        return transactions.stream().filter(each -> each.end == Outcome.COMMITTED).count();
+        return transactions.stream().filter(each -> each.outcome() == Outcome.COMMITTED).count();
     }
 
     /// Whether the `read_committed` consumers have caught up with the other consumers.
@@ -192,55 +143,62 @@ public final class TransactionHistory implements ValueSink {
 
     /// Checks the complete history. All partitions must have been read from start to end.
     ///
-    /// @param mayBeMissing whether a value may have been deleted before it was read
+    /// @param mayBeMissing whether a value may have been deleted or lost before it was read
     public void check(LongPredicate mayBeMissing) {
         for (Transaction each : transactions) {
-            if (Exemption.TRANSACTION_PRECEDES_LOSS.appliesIf(each.precedesLoss)
-                    || mayShareEpoch(each)) {
-                continue;
+            if (each.mayBeCommitted() || each.isCommitted()) {
+                each.values.removeIf(
+                        value -> !each.read.contains(value) && mayBeMissing.test(value));
             }
-            each.values.removeIf(value -> !each.read.contains(value) && mayBeMissing.test(value));
             ViolationException.check(
-                    each.end != Outcome.COMMITTED || !each.read.isEmpty() || each.values.isEmpty(),
-                    COMMITTED_READ,
-                    "no records are visible of a %s",
-                    each);
-            ViolationException.check(
-                    each.read.isEmpty() || each.read.size() == each.values.size(),
-                    WHOLE_OR_NOT_AT_ALL,
-                    "only some records are visible of a %s",
+                    !each.isCommitted() || each.read.equals(each.values) || each.isExcused(),
+                    each.read.isEmpty() ? COMMITTED_READ : WHOLE_OR_NOT_AT_ALL,
+                    "%s records are visible of a %s",
+                    each.read.isEmpty() ? "no" : "only some",
                     each);
         }
-        if (!mayHaveRegressed()) {
-            committedOffsets.forEach(this::checkOffsets);
-        }
+        committedOffsets.forEach(this::checkOffsets);
+        aborts.check();
     }
 
-    /// Checks that each input record went into exactly one visible transaction.
+    /// Checks that each input record went into exactly one visible transaction. After a loss, the
+    /// input may be read again from any offset that was committed before.
     private void checkOffsets(String transactionalId, long committed) {
         // Several offsets are possible if the records of a commit without a response were deleted.
         Set<Long> next = new TreeSet<>(Set.of(0L));
+        Set<Long> ever = new TreeSet<>(next);
+        boolean followsLoss = false;
         for (Transaction each : transactions) {
-            if (!each.transactionalId.equals(transactionalId)) {
+            if (!each.owner.transactionalId().equals(transactionalId)) {
                 continue;
             }
-            if (!each.read.isEmpty() || each.end == Outcome.COMMITTED) {
+            if (each.isCommitted() && each.mayBeCommitted()) {
                 ViolationException.check(
-                        next.contains(each.inputFrom),
+                        next.contains(each.inputFrom)
+                                || Exemption.COMMITTED_OFFSETS_LOST.appliesIf(
+                                        followsLoss && ever.contains(each.inputFrom)),
                         OFFSETS_MATCH_OUTPUT,
                         "the output for input before offset %s is followed by the output of a %s",
                         next,
                         each);
                 next.clear();
                 next.add(each.inputTo);
-            } else if (each.end == Outcome.COMMIT_REQUESTED
+                followsLoss = false;
+            } else if (each.outcome() == Outcome.COMMIT_REQUESTED
                     && each.values.isEmpty()
                     && next.contains(each.inputFrom)) {
                 next.add(each.inputTo);
             }
+            followsLoss |= each.mayHaveLostOffset();
+            if (each.mayBeCommitted()
+                    || (each.mayHaveLostOffset() && !each.owner.hasEpochPerTransaction())) {
+                ever.add(each.inputTo);
+            }
         }
         ViolationException.check(
-                next.contains(committed),
+                next.contains(committed)
+                        || Exemption.COMMITTED_OFFSETS_LOST.appliesIf(
+                                followsLoss && ever.contains(committed)),
                 OFFSETS_MATCH_OUTPUT,
                 "%s has output for input before offset %s, but committed offset %d",
                 transactionalId,

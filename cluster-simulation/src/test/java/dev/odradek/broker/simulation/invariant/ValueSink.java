@@ -11,4 +11,11 @@ public interface ValueSink extends RecordSink {
     default void read(TopicPartition partition, RecordCursor record) {
         read(partition, record.buffer().getLong(record.valueAt()), record.offset());
     }
+
+    default void skipped(TopicPartition partition, long value, long offset) {}
+
+    @Override
+    default void skipped(TopicPartition partition, RecordCursor record) {
+        skipped(partition, record.buffer().getLong(record.valueAt()), record.offset());
+    }
 }

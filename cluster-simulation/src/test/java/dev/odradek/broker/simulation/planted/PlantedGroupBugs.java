@@ -141,6 +141,15 @@ final class PlantedGroupBugs {
                                     "KIP-848: a revocation counts before the member confirms it")
                             .plantedBy(dropCall(RECONCILIATION, "advance", "mayOwnAny"))
                             .foundBy(GroupHistory.ONE_OWNER, 3, LONG),
+                    bug(MOVED_COORDINATORS, "CLASSIC_SESSIONS_EXPIRE_AT_FAILOVER")
+                            .describedAs("KAFKA-12890: a new coordinator expires all classic members")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.classic.ClassicProtocol",
+                                            "onLoaded",
+                                            "extend",
+                                            "groups.classic.PlantedSessions#expireAtOnce"))
+                            .foundBy(GroupHistory.NO_NEEDLESS_REMOVAL, 1, LONG),
                     bug(MOVED_COORDINATORS, "CLASSIC_SESSIONS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead classic members")

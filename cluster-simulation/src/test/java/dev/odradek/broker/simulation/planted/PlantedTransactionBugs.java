@@ -6,6 +6,7 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
+import dev.odradek.broker.simulation.invariant.AbortCauses;
 import dev.odradek.broker.simulation.invariant.AbortIndexCheck;
 import dev.odradek.broker.simulation.invariant.TransactionHistory;
 import dev.odradek.broker.simulation.node.Timeline;
@@ -109,6 +110,15 @@ final class PlantedTransactionBugs {
                                             "add",
                                             "scheduleTimeout"))
                             .foundBy(TransactionWorkload.TRANSACTIONS_END, 49, LONG),
+                    bug(34, "TIMEOUT_TOO_SHORT")
+                            .describedAs("KAFKA-8803: a transaction is aborted before its timeout")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.transaction.ForcedAborts",
+                                            "scheduleTimeout",
+                                            "timeoutMs",
+                                            "groups.transaction.PlantedTransactions#halfTimeoutMs"))
+                            .foundBy(AbortCauses.NO_NEEDLESS_ABORT, 1, LONG),
                     bug(34, "ABORTED_TRANSACTIONS_NOT_TOLD")
                             .describedAs(
                                     "KAFKA-7866: fetch responses omit the aborted transactions")
@@ -156,6 +166,16 @@ final class PlantedTransactionBugs {
                                             "endInSameEpoch",
                                             "producerEpoch"))
                             .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 11, LONG),
+                    bug(34, "FAILOVER_ABORTS_TRANSACTIONS")
+                            .describedAs(
+                                    "KAFKA-8803: a new coordinator takes all open transactions for timed out")
+                            .plantedBy(
+                                    replaceCall(
+                                            COORDINATOR,
+                                            "onLoaded",
+                                            "scheduleTimeout",
+                                            "groups.transaction.PlantedTransactions#timeOutAtOnce"))
+                            .foundBy(AbortCauses.NO_NEEDLESS_ABORT, 2, LONG),
                     bug(33, "MARKERS_BEFORE_THE_DECISION_IS_SAFE")
                             .describedAs(
                                     "KAFKA-10080: markers are written before the decision is replicated")

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.simulation.client.ClusterClient;
+import dev.odradek.broker.simulation.cluster.ObservedCoordinators;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.cluster.Topics;
 import dev.odradek.broker.simulation.invariant.History;
 import dev.odradek.broker.simulation.invariant.MissingRecords;
+import dev.odradek.broker.simulation.invariant.Transaction;
 import dev.odradek.broker.simulation.invariant.TransactionHistory;
-import dev.odradek.broker.simulation.invariant.TransactionHistory.Transaction;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.broker.simulation.node.ClusterSetup;
@@ -92,7 +93,7 @@ public class HangingScheduleTest {
         var setup = new ClusterSetup(PLAN).with(Map.of("odradek.flush.window.ms", "0"));
         try (var cluster = SimCluster.started(setup, seed)) {
             ClusterNode node = cluster.node(1);
-            var history = new TransactionHistory();
+            var history = new TransactionHistory(new ObservedCoordinators(cluster));
             var partitions = new ArrayList<TopicPartition>();
             cluster.newAdmin(partitions::add).createTopic(Topics.FIRST, 3);
             cluster.timeline.runFor(1_000);
@@ -105,8 +106,8 @@ public class HangingScheduleTest {
             if (sequel != Sequel.CONTINUE) {
                 client.machine().kill();
             }
+            node.partitions().forEach(each -> history.onLoss(each.topicPartition(), 0));
             node.machine.cutPower();
-            history.onLoss();
             node.start();
             if (sequel == Sequel.RESTART) {
                 client = startProducers(cluster, history, partitions, bumpsEpochs, PRODUCERS);

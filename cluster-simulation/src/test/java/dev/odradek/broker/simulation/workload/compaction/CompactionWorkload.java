@@ -212,6 +212,7 @@ public final class CompactionWorkload implements Workload, RecordSink {
 
     @Override
     public void check() {
+        transactions.checkErrors();
         // The balancer may have added a replica since the recovery.
         cluster.timeline.awaitPassing(CHECK_MS, this::checkRecovered);
         var committed = KeyValueLog.of(batches, durability());

@@ -226,6 +226,7 @@ final class ClassicMembership implements GroupMember.Membership {
                         member.onRecognized(sentMs, false);
                         join();
                     } else {
+                        member.onRejected(error);
                         joinLater(error);
                     }
                 });

@@ -6,9 +6,12 @@ import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks the partitions that the members of a group own and the offsets that they commit and
 /// fetch, and checks the group invariants.
@@ -16,10 +19,14 @@ public final class GroupHistory {
     public static final NamedInvariant ONE_OWNER = NamedInvariant.of("OneOwnerPerPartition");
     public static final NamedInvariant OFFSETS_KEPT = NamedInvariant.of("CommittedOffsetsKept");
     public static final NamedInvariant GROUPS_SETTLE = NamedInvariant.of("GroupsSettle");
+    static final NamedInvariant ONLY_COMMITS_FETCHED = NamedInvariant.of("OnlyCommitsFetched");
+    public static final NamedInvariant NO_NEEDLESS_REMOVAL = NamedInvariant.of("NoNeedlessRemoval");
 
     private final String groupId;
     private final List<GroupMember> members = new ArrayList<>();
     private final Map<TopicPartition, Long> committed = new TreeMap<>();
+    private final Set<Map.Entry<TopicPartition, Long>> requested = new HashSet<>();
+    private @Nullable String needlessRemoval;
 
     GroupHistory(String groupId) {
         this.groupId = groupId;
@@ -50,6 +57,36 @@ public final class GroupHistory {
         }
     }
 
+    /// Records that the newest coordinator does not know a member, although neither its session nor
+    /// its rebalance timeout can have passed. [#checkRemovals] reports it, so that a bug is reported
+    /// by its effect on partitions and offsets if it has one.
+    void removedEarly(Object member, long nowMs) {
+        if (needlessRemoval == null) {
+            needlessRemoval = "%s is unknown at %d ms".formatted(member, nowMs);
+        }
+    }
+
+    void checkRemovals() {
+        ViolationException.check(
+                needlessRemoval == null,
+                NO_NEEDLESS_REMOVAL,
+                "%s, before a timeout of %s can have passed",
+                needlessRemoval,
+                groupId);
+    }
+
+    /// Records a permitted loss in the coordinator's log. Only later commits must be kept.
+    void onLoss() {
+        if (Exemption.COMMITTED_OFFSETS_LOST.appliesIf(!committed.isEmpty())) {
+            committed.clear();
+        }
+    }
+
+    /// Records that a commit is about to be sent.
+    void committing(TopicPartition partition, long offset) {
+        requested.add(Map.entry(partition, offset));
+    }
+
     /// Returns the highest offset whose commit was acknowledged, or 0 if there is none.
     long committed(TopicPartition partition) {
         return committed.getOrDefault(partition, 0L);
@@ -58,7 +95,7 @@ public final class GroupHistory {
     /// Records an acknowledged commit.
     ///
     /// @param before the committed offset when the request was sent
-    void acknowledged(GroupMember by, TopicPartition partition, long offset, long before) {
+    void acknowledged(Object by, TopicPartition partition, long offset, long before) {
         ViolationException.check(
                 offset >= before,
                 OFFSETS_KEPT,
@@ -73,7 +110,14 @@ public final class GroupHistory {
     /// Records the committed offset that a member fetched.
     ///
     /// @param before the committed offset when the request was sent
-    void fetched(GroupMember by, TopicPartition partition, long offset, long before) {
+    void fetched(Object by, TopicPartition partition, long offset, long before) {
+        ViolationException.check(
+                offset == 0 || requested.contains(Map.entry(partition, offset)),
+                ONLY_COMMITS_FETCHED,
+                "%s fetched offset %d for %s, which no member has committed",
+                by,
+                offset,
+                partition);
         ViolationException.check(
                 offset >= before,
                 OFFSETS_KEPT,

@@ -174,6 +174,16 @@ final class GroupMember {
         }
     }
 
+    /// Records that the coordinator has rejected a heartbeat.
+    void onRejected(ErrorCode error) {
+        if (error == ErrorCode.UNKNOWN_MEMBER_ID
+                && wasMember()
+                && isCertainlyMember()
+                && !Exemption.HEARTBEAT_TO_REPLACED_COORDINATOR.appliesIf(!isResponseCurrent)) {
+            history.removedEarly(this, nowMs());
+        }
+    }
+
     /// Whether the coordinator has ever recognized this member.
     boolean wasMember() {
         return recognizedMs > 0;
@@ -297,6 +307,7 @@ final class GroupMember {
             positions.forEach((partition, position) -> {
                 if (position > 0) {
                     offsets.put(partition, position);
+                    history.committing(partition, position);
                     before.put(partition, history.committed(partition));
                     topics.computeIfAbsent(
                                     partition.topic(),

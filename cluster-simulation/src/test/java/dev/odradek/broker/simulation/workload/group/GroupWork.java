@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,12 @@ final class GroupWork {
         groups.clear();
     }
 
+    /// Restarts the members of the groups whose coordinator has lost records, because it could give
+    /// the epoch of one assignment to another.
+    void onLoss(Predicate<String> hasLost) {
+        groups.stream().filter(each -> hasLost.test(each.history.groupId())).forEach(Group::onLoss);
+    }
+
     /// Stops changing the membership.
     void end() {
         ending = true;
@@ -119,6 +126,10 @@ final class GroupWork {
                 GroupHistory.GROUPS_SETTLE,
                 "the groups have not settled: %s",
                 groups);
+    }
+
+    void checkRemovals() {
+        groups.forEach(each -> each.history.checkRemovals());
     }
 
     /// Checks for skipped records, to distinguish share groups that lose records from slow ones.
@@ -228,6 +239,21 @@ final class GroupWork {
         private void end(GroupMember member) {
             member.end(random.nextBoolean());
             free.add(requireNonNull(members.remove(member)));
+        }
+
+        void onLoss() {
+            history.onLoss();
+            int count = members.size();
+            members.forEach((member, client) -> {
+                member.end(true);
+                free.add(client);
+            });
+            members.clear();
+            // The group may be back at an earlier topology, which only classic members can replace.
+            application = null;
+            for (int i = 0; i < count; i++) {
+                join();
+            }
         }
 
         void change() {

@@ -1,12 +1,16 @@
 package dev.odradek.broker.simulation.workload.group;
 
+import dev.odradek.broker.simulation.cluster.ObservedCoordinators;
+import dev.odradek.broker.simulation.cluster.Scenario;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.cluster.Topics;
+import dev.odradek.broker.simulation.cluster.Trait;
 import dev.odradek.broker.simulation.cluster.Workload;
 import dev.odradek.metadata.Feature;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
 import java.util.List;
 
 /// Runs classic, KIP-848 and Streams groups on the shared topics.
@@ -18,19 +22,37 @@ public final class GroupWorkload implements Workload {
     private boolean isAbandoned;
     private boolean hasNewProtocols;
 
-    public GroupWorkload(SimCluster cluster, Topics topics) {
+    public static Factory plan(Scenario scenario) {
+        return (cluster, topics) ->
+                new GroupWorkload(cluster, topics, scenario.has(Trait.GROUPS_OUTLIVE_LOSS));
+    }
+
+    private GroupWorkload(SimCluster cluster, Topics topics, boolean outlivesLoss) {
         this.cluster = cluster;
         this.topics = topics;
 
         this.hasNewProtocols = cluster.setup.level(Feature.STREAMS_VERSION) > 0;
         this.groups = newGroups();
         cluster.durability.onLoss((partition, _) -> {
-            if (Exemption.GROUP_STATE_LOST.appliesIf(
-                    partition.topic().equals(InternalTopics.GROUP_OFFSETS))) {
-                isAbandoned = true;
-                groups.abandon();
+            if (outlivesLoss) {
+                restartMembers(partition);
+            } else {
+                abandonGroups(partition);
             }
         });
+    }
+
+    private void restartMembers(TopicPartition lost) {
+        var facts = new ObservedCoordinators(cluster);
+        groups.onLoss(groupId -> lost.equals(facts.logOf(InternalTopics.GROUP_OFFSETS, groupId)));
+    }
+
+    private void abandonGroups(TopicPartition lost) {
+        if (Exemption.GROUP_STATE_LOST.appliesIf(
+                lost.topic().equals(InternalTopics.GROUP_OFFSETS))) {
+            isAbandoned = true;
+            groups.abandon();
+        }
     }
 
     private GroupWork newGroups() {
@@ -78,5 +100,10 @@ public final class GroupWorkload implements Workload {
             groups.end();
         }
         groups.checkSettled();
+    }
+
+    @Override
+    public void check() {
+        groups.checkRemovals();
     }
 }

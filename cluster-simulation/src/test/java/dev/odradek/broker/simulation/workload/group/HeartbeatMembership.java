@@ -122,6 +122,7 @@ final class HeartbeatMembership implements GroupMember.Membership {
 
     private void onResponse(ErrorCode error, ConsumerGroupHeartbeatResponse response) {
         if (error != ErrorCode.NONE) {
+            member.onRejected(error);
             // The member is no longer in the group, so it has lost all its partitions.
             member.revoke(member.held());
             epoch = JOINING;

@@ -154,6 +154,7 @@ final class StreamsMembership implements GroupMember.Membership {
 
     private void onResponse(ErrorCode error, StreamsGroupHeartbeatResponse response) {
         if (error != ErrorCode.NONE) {
+            member.onRejected(error);
             // The thread is no longer in the group, so it has lost all its tasks.
             member.revoke(member.held());
             tasks = Map.of();

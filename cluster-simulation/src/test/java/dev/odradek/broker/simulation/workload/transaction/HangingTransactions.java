@@ -4,6 +4,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.simulation.client.ClusterClient;
 import dev.odradek.broker.simulation.cluster.ClientEvent;
 import dev.odradek.broker.simulation.cluster.SimCluster;
+import dev.odradek.broker.simulation.invariant.TransactionHistory;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.log.ActiveProducer;
@@ -35,7 +36,7 @@ public final class HangingTransactions {
     }
 
     /// Requests the abort of each stalled transaction that a loss can explain, once.
-    void abortAll() {
+    void abortAll(TransactionHistory history) {
         boolean hasLostState = cluster.durability.hasLostIn(InternalTopics.TRANSACTION_STATE);
         for (ClusterNode node : cluster.state.nodes()) {
             node.partitions().stream()
@@ -44,11 +45,11 @@ public final class HangingTransactions {
                                     && (hasLostState
                                             || cluster.durability.hasLost(each.topicPartition())))
                     .sorted(Comparator.comparing(Partition::topicPartition))
-                    .forEach(each -> abortAll(node, each));
+                    .forEach(each -> abortAll(node, each, history));
         }
     }
 
-    private void abortAll(ClusterNode leader, Partition partition) {
+    private void abortAll(ClusterNode leader, Partition partition, TransactionHistory history) {
         TopicPartition name = partition.topicPartition();
         for (ActiveProducer producer : partition.log().activeProducers()) {
             long nowMs = cluster.clock.monotonicMs();
@@ -56,6 +57,7 @@ public final class HangingTransactions {
                     && nowMs - firstSeenMs.computeIfAbsent(Map.entry(name, producer), _ -> nowMs)
                             >= PATIENCE_MS) {
                 cluster.events.count(ClientEvent.HANGING_TRANSACTION_ABORTED);
+                history.onOperatorAbort(name, producer.producerId(), producer.epoch());
                 client.send(
                         ClusterPlan.brokerAddress(leader.id),
                         Apis.WRITE_TXN_MARKERS,

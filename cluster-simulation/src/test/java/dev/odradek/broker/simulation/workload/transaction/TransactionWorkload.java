@@ -62,7 +62,7 @@ public final class TransactionWorkload implements Workload {
 
     @Override
     public void checkRecovered() {
-        hanging.abortAll();
+        hanging.abortAll(work.history());
         List<String> open = cluster.state.openTransactions();
         ViolationException.check(
                 open.isEmpty(),

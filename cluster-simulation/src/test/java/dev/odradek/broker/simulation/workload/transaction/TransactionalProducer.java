@@ -7,9 +7,13 @@ import dev.odradek.broker.simulation.client.ClusterClient;
 import dev.odradek.broker.simulation.client.CoordinatorClient;
 import dev.odradek.broker.simulation.client.CoordinatorClient.CoordinatorCall;
 import dev.odradek.broker.simulation.client.CoordinatorClient.Key;
+import dev.odradek.broker.simulation.invariant.AbortCauses;
 import dev.odradek.broker.simulation.invariant.History;
+import dev.odradek.broker.simulation.invariant.ProducerEpochs;
+import dev.odradek.broker.simulation.invariant.ProducerEpochs.Baseline;
+import dev.odradek.broker.simulation.invariant.Transaction;
 import dev.odradek.broker.simulation.invariant.TransactionHistory;
-import dev.odradek.broker.simulation.invariant.TransactionHistory.Transaction;
+import dev.odradek.broker.simulation.invariant.TransactionOwner;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -43,6 +47,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// A consume-transform-produce loop that behaves like Kafka's client. It runs one transaction after
 /// another until another producer takes over its transactional ID.
@@ -52,7 +57,7 @@ public final class TransactionalProducer {
     private static final int INPUT_MAX = 10;
     private static final long PAUSE_MS_MAX = 400;
     private static final long NO_PRODUCER_ID = -1;
-    private static final short NO_EPOCH = -1;
+    private static final short NO_EPOCH = ProducerEpochs.NO_EPOCH;
 
     private final int number;
     private final Identity identity;
@@ -67,6 +72,9 @@ public final class TransactionalProducer {
     private final Map<TopicPartition, Written> lastWritten = new TreeMap<>();
     private long producerId = NO_PRODUCER_ID;
     private short epoch = NO_EPOCH;
+    // The request that gave it the transactional ID, and the latest one that AbortCauses knows.
+    private AbortCauses.@Nullable Request init;
+    private AbortCauses.@Nullable Request lastRequest;
     private long nextNumber;
     private int committed;
     private boolean stopped;
@@ -185,7 +193,7 @@ public final class TransactionalProducer {
     }
 
     private void initialize(long lastProducerId, short lastEpoch) {
-        Map<Long, Short> epochs = history.epochs();
+        Baseline baseline = baseline();
         call(
                 identity.transaction(),
                 new CoordinatorCall<>(
@@ -198,22 +206,35 @@ public final class TransactionalProducer {
                                         .producerEpoch(lastEpoch),
                         InitProducerIdResponse::errorCode),
                 response -> {
-                    history.initialized(identity.transactionalId(), response.producerEpoch());
-                    take(response.producerId(), response.producerEpoch(), epochs);
+                    init = lastRequest;
+                    take(response.producerId(), response.producerEpoch());
+                    baseline.assigned(owner(), true);
                     next();
                 },
-                _ -> fenced());
+                error -> {
+                    history.aborts.failed(owner(), null, error, Apis.INIT_PRODUCER_ID.key());
+                    fenced();
+                });
     }
 
-    private void take(long newProducerId, short newEpoch, Map<Long, Short> epochsBefore) {
+    private void take(long newProducerId, short newEpoch) {
         producerId = newProducerId;
         epoch = newEpoch;
         sequences.clear();
-        history.epochAssigned(
+    }
+
+    private TransactionOwner owner() {
+        return new TransactionOwner(
                 identity.transactionalId(),
+                identity.hasEpochPerTransaction(),
+                identity.timeoutMs(),
                 producerId,
                 epoch,
-                epochsBefore.getOrDefault(producerId, NO_EPOCH));
+                init);
+    }
+
+    private Baseline baseline() {
+        return history.epochs.baseline(identity.transactionalId());
     }
 
     private void next() {
@@ -236,19 +257,6 @@ public final class TransactionalProducer {
                                         from -> new Work(from).begin());
                             }
                         });
-    }
-
-    /// @param requestEpoch the producer's epoch when it sent the request, or -1 if it had none
-    /// @param newest the newest epoch of the transactional ID at that time
-    private void checkNotFenced(short requestEpoch, short newest, Object what) {
-        ViolationException.check(
-                requestEpoch == NO_EPOCH || requestEpoch >= newest || history.mayHaveRegressed(),
-                TransactionHistory.FENCED_WRITE_NOTHING,
-                "%s succeeded in epoch %d after another producer had received epoch %d: %s",
-                this,
-                requestEpoch,
-                newest,
-                what);
     }
 
     private boolean mayHaveForgottenSequence(TopicPartition partition) {
@@ -275,18 +283,38 @@ public final class TransactionalProducer {
             Consumer<R> onDone,
             Consumer<ErrorCode> onError) {
         short requestEpoch = epoch;
-        short newest = history.newestEpoch(identity.transactionalId());
+        Baseline baseline = baseline();
         coordinators.send(
                 key,
-                request,
+                key.equals(identity.transaction()) ? tracked(request) : request,
                 () -> !stopped,
                 (_, error, response) -> {
                     if (error == ErrorCode.NONE) {
-                        checkNotFenced(requestEpoch, newest, request.api().key());
+                        baseline.succeeded(this, requestEpoch, request.api().key());
                         onDone.accept(response);
                     } else {
                         onError.accept(error);
                     }
+                });
+    }
+
+    /// Reports each attempt that could abort a later transaction to [AbortCauses].
+    private <Q extends Message, R extends Message> CoordinatorCall<Q, R> tracked(
+            CoordinatorCall<Q, R> call) {
+        boolean isInit = call.api().key() == Apis.INIT_PRODUCER_ID.key();
+        if (!isInit && identity.hasEpochPerTransaction()) {
+            return call;
+        }
+        return new CoordinatorCall<>(
+                call.api(),
+                () -> {
+                    lastRequest = history.aborts.sent(identity.transactionalId(), isInit);
+                    return call.request().get();
+                },
+                response -> {
+                    short error = call.error().apply(response);
+                    Objects.requireNonNull(lastRequest).responded(ErrorCode.of(error));
+                    return error;
                 });
     }
 
@@ -305,12 +333,7 @@ public final class TransactionalProducer {
 
         Work(long inputFrom) {
             this.inputTo = inputFrom + random.nextLong(1, INPUT_MAX);
-            this.transaction =
-                    history.begun(
-                            identity.transactionalId(),
-                            identity.hasEpochPerTransaction(),
-                            inputFrom,
-                            inputTo);
+            this.transaction = history.begun(owner(), inputFrom, inputTo);
         }
 
         void begin() {
@@ -339,7 +362,7 @@ public final class TransactionalProducer {
                                                                 .toList()),
                                 Work::errorOf),
                         _ -> write(),
-                        this::fail);
+                        error -> fail(error, Apis.ADD_PARTITIONS_TO_TXN.key()));
             }
         }
 
@@ -370,7 +393,7 @@ public final class TransactionalProducer {
             int count = 1 + random.nextInt(RECORDS_MAX);
             long firstValue = History.value(number, nextNumber);
             for (int i = 0; i < count; i++) {
-                history.writes(transaction, firstValue + i);
+                history.writes(transaction, partition, firstValue + i);
             }
             nextNumber += count;
             int sequence = sequences.getOrDefault(partition, 0);
@@ -395,7 +418,7 @@ public final class TransactionalProducer {
                 retry(partition, batch);
                 return;
             }
-            short newest = history.newestEpoch(identity.transactionalId());
+            Baseline baseline = baseline();
             client.send(
                     leader.address(),
                     Apis.PRODUCE,
@@ -414,10 +437,10 @@ public final class TransactionalProducer {
                                     batch,
                                     ErrorCode.of(result.errorCode()),
                                     result.baseOffset(),
-                                    newest);
+                                    baseline);
                         } else if (random.nextInt(10) == 0) {
                             // Simulates the expiry of the batch's delivery timeout.
-                            fail(ErrorCode.REQUEST_TIMED_OUT);
+                            abort();
                         } else {
                             retry(partition, batch);
                         }
@@ -434,13 +457,14 @@ public final class TransactionalProducer {
                 ClientBatch batch,
                 ErrorCode error,
                 long offset,
-                short newest) {
+                Baseline baseline) {
             if (error == ErrorCode.NONE) {
-                checkNotFenced(batch.producerEpoch(), newest, batch);
+                baseline.succeeded(TransactionalProducer.this, batch.producerEpoch(), batch);
                 for (int i = 0; i < batch.count(); i++) {
                     records.acknowledged(partition, batch.firstValue() + i, offset + i);
                 }
                 if (!stopped && !failed) {
+                    history.written(transaction);
                     lastWritten.put(
                             partition,
                             new Written(
@@ -451,17 +475,19 @@ public final class TransactionalProducer {
                 }
             } else if (error.retriable()) {
                 retry(partition, batch);
+            } else if (error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {
+                fail(error, partition);
             } else {
                 ViolationException.check(
-                        error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
-                                || mayHaveForgottenSequence(partition)
-                                || history.mayHaveRegressed(),
+                        mayHaveForgottenSequence(partition)
+                                || Exemption.EPOCH_ASSIGNED_AGAIN.appliesIf(
+                                        history.epochs.mayBeReused(owner())),
                         History.SEQUENCES_GAPLESS,
                         "%s returned %s for %s",
                         partition,
                         error,
                         batch);
-                fail(error);
+                abort();
             }
         }
 
@@ -495,7 +521,7 @@ public final class TransactionalProducer {
                                             .groupId(identity.transactionalId()),
                             AddOffsetsToTxnResponse::errorCode),
                     _ -> commitOffsets(),
-                    this::fail);
+                    error -> fail(error, Apis.ADD_OFFSETS_TO_TXN.key()));
         }
 
         private void commitOffsets() {
@@ -504,7 +530,7 @@ public final class TransactionalProducer {
                     new CoordinatorCall<>(
                             Apis.TXN_OFFSET_COMMIT, this::offsetCommit, Work::errorOf),
                     _ -> onOffsetsCommitted(),
-                    this::fail);
+                    error -> fail(error, Apis.TXN_OFFSET_COMMIT.key()));
         }
 
         private void onOffsetsCommitted() {
@@ -545,23 +571,30 @@ public final class TransactionalProducer {
         }
 
         /// Handles an error after which the transaction can no longer be committed.
-        private void fail(ErrorCode error) {
+        ///
+        /// @param of the API or the partition that has returned it
+        private void fail(ErrorCode error, Object of) {
             if (failed || stopped) {
                 return;
             }
-            failed = true;
+            history.aborts.failed(owner(), transaction, error, of);
             if (error == ErrorCode.PRODUCER_FENCED) {
                 fenced();
             } else {
+                abort();
+            }
+        }
+
+        private void abort() {
+            if (!failed && !stopped) {
+                failed = true;
                 end(false);
             }
         }
 
         private void end(boolean commit) {
-            if (commit) {
-                transaction.commitRequested();
-            }
-            Map<Long, Short> epochs = history.epochs();
+            transaction.endRequested(commit);
+            Baseline baseline = baseline();
             call(
                     identity.transaction(),
                     new CoordinatorCall<>(
@@ -577,7 +610,8 @@ public final class TransactionalProducer {
                         transaction.ended(commit);
                         committed += commit ? 1 : 0;
                         if (identity.hasEpochPerTransaction()) {
-                            take(response.producerId(), response.producerEpoch(), epochs);
+                            take(response.producerId(), response.producerEpoch());
+                            baseline.assigned(owner(), false);
                             next();
                         } else if (failed) {
                             // Bumps the epoch, because some batches may still be in flight.
@@ -586,7 +620,10 @@ public final class TransactionalProducer {
                             next();
                         }
                     },
-                    _ -> fenced());
+                    error -> {
+                        history.aborts.failed(owner(), transaction, error, Apis.END_TXN.key());
+                        fenced();
+                    });
         }
     }
 }

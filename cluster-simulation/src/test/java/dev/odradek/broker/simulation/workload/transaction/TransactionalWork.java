@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation.workload.transaction;
 import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.broker.simulation.client.ClusterClient;
 import dev.odradek.broker.simulation.client.CoordinatorClient;
+import dev.odradek.broker.simulation.cluster.ObservedCoordinators;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.cluster.Topics;
 import dev.odradek.broker.simulation.invariant.History;
@@ -32,7 +33,7 @@ public final class TransactionalWork {
     private final List<ClusterClient> clients;
     private final History records;
     private final SplittableRandom random;
-    private final TransactionHistory history = new TransactionHistory();
+    private final TransactionHistory history;
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<Application> applications = new ArrayList<>();
     private final boolean hasChurn;
@@ -47,11 +48,12 @@ public final class TransactionalWork {
                         ? List.of(cluster.newClient(OLDER_CLIENT))
                         : List.of(cluster.newClient(OLDER_CLIENT), cluster.newClient());
         this.records = records;
+        this.history = new TransactionHistory(new ObservedCoordinators(cluster));
         this.hasChurn = cluster.setup.hasClientChurn;
         this.random = cluster.newRandom();
-        cluster.durability.onLoss((partition, _) -> {
+        cluster.durability.onLoss((partition, fromOffset) -> {
             if (dependsOn(partition)) {
-                history.onLoss();
+                history.onLoss(partition, fromOffset);
                 applications.forEach(Application::restart);
             }
         });
@@ -114,6 +116,11 @@ public final class TransactionalWork {
     /// @throws ViolationException if an invariant does not hold
     void check() {
         history.check(records::mayBeMissing);
+    }
+
+    /// Checks the errors that the producers have received, if no consumer feeds the history.
+    public void checkErrors() {
+        history.aborts.check();
     }
 
     /// Returns the number of committed transactions.
