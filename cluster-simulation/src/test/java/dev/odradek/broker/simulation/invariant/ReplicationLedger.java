@@ -436,7 +436,7 @@ public final class ReplicationLedger {
             Leading leading,
             long committed) {
         boolean complete = copy.log().logEndOffset() >= committed;
-        boolean holds = complete && !(knowsItsFlushes && copy.log().awaitsFlush(committed));
+        boolean holds = complete && !(knowsItsFlushes && lacksFlush(copy.log(), committed));
         if (!holds
                 && !Exemption.IMPAIRED_REPLICA.appliesIf(
                         exposure.hasLostBefore(node.id, committed))) {
@@ -450,6 +450,12 @@ public final class ReplicationLedger {
                             + " with this replica eligible under "
                             + leading);
         }
+    }
+
+    /// Fewer than `flush.messages` records may be committed before their flush becomes due.
+    private static boolean lacksFlush(PartitionLog log, long committed) {
+        return log.awaitsFlush(committed)
+                && committed - log.recoveryPoint() >= log.config().flush().messages();
     }
 
     private static void check(

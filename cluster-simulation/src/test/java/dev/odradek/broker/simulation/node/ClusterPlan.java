@@ -30,8 +30,6 @@ public record ClusterPlan(
     public static final String MIRROR_PREFIX = "mirrored-";
 
     public static final int GROUP_SESSION_MS = 6_000;
-    public static final int SHARE_LOCK_MS = 5_000;
-    public static final int SHARE_MAX_DELIVERIES = 5;
     public static final int BROKER_PORT = 9092;
     private static final int CONTROLLER_PORT = 9093;
 
@@ -125,8 +123,8 @@ public record ClusterPlan(
         values.put("group.share.heartbeat.interval.ms", "1000");
         values.put("group.share.initialize.retry.interval.ms", "1000");
         values.put("group.share.min.record.lock.duration.ms", "1000");
-        values.put("group.share.record.lock.duration.ms", Integer.toString(SHARE_LOCK_MS));
-        values.put("group.share.delivery.count.limit", Integer.toString(SHARE_MAX_DELIVERIES));
+        values.put("group.share.record.lock.duration.ms", "5000");
+        values.put("group.share.delivery.count.limit", "5");
         values.put("group.share.partition.max.record.locks", "100");
         values.put("replica.lag.time.max.ms", Integer.toString(maxLagMs));
         if (flushes) {

@@ -98,11 +98,22 @@ public final class ClusterSetup {
     }
 
     public List<Path> logDirs() {
-        return config(layout.nodes()).logDirs();
+        return brokerConfig().logDirs();
+    }
+
+    /// Returns the config of one broker, for the settings that all of them share.
+    public BrokerConfig brokerConfig() {
+        return config(layout.nodes());
     }
 
     public BrokerConfig config(int id) {
+        return configWith(id, Map.of());
+    }
+
+    /// Returns the config that a node would have if `overrides` were added to [#settings].
+    public BrokerConfig configWith(int id, Map<String, String> overrides) {
         var values = new TreeMap<>(settings);
+        values.putAll(overrides);
         values.putAll(nodeSettings.getOrDefault(id, Map.of()));
         if (racks > 0) {
             values.put("broker.rack", "rack" + id % racks);

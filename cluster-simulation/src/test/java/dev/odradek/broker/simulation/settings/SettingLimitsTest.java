@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
-import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.setting.Unit;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.coordinator.CoordinatorType;
+import dev.odradek.broker.simulation.cluster.SettingValues;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterSetup;
 import dev.odradek.broker.simulation.settings.ScriptedMember.Protocol;
@@ -23,7 +23,6 @@ import dev.odradek.wire.message.JoinGroupRequest;
 import dev.odradek.wire.message.JoinGroupRequest.JoinGroupRequestProtocol;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -83,12 +82,7 @@ class SettingLimitsTest extends SettingsFixture {
     private LongSupplier stepsMax = () -> STEPS_MAX;
 
     private static Stream<Setting<?>> effectiveSettings() {
-        return Settings.all().stream()
-                .filter(setting ->
-                        Set.of(Scope.BROKER, Scope.TOPIC, Scope.GROUP).contains(setting.scope()))
-                .filter(setting ->
-                        setting.supportLevel() == SupportLevel.SUPPORTED
-                                || setting.supportLevel() == SupportLevel.FOR_CONTROLLERS);
+        return Stream.of(Scope.BROKER, Scope.TOPIC, Scope.GROUP).flatMap(SettingValues::effectiveIn);
     }
 
     static Stream<String> highestValues() {
@@ -96,34 +90,22 @@ class SettingLimitsTest extends SettingsFixture {
                 .filter(setting ->
                         setting.unit() != Unit.NONE && !EXCLUDED.matcher(setting.name()).find())
                 .flatMap(setting ->
-                        Stream.of(Long.MAX_VALUE, Integer.MAX_VALUE)
-                                .map(String::valueOf)
-                                .filter(value -> setting.tryParse(value) != null)
-                                .limit(1)
+                        SettingValues.highestOfType(setting).stream()
                                 .map(value -> assignment(setting, value)));
     }
 
     static Stream<String> lowestValues() {
         return effectiveSettings()
-                .filter(setting -> setting.type().parse("0") instanceof Number)
+                .filter(SettingValues::isNumeric)
                 .filter(setting -> !PREVENTS_START.matcher(setting.name()).find())
                 .flatMap(setting ->
-                        lowestValuesOf(setting)
+                        SettingValues.lowest(setting).stream()
                                 .map(value ->
                                         prefix(setting)
                                                 + setting
                                                 + "="
                                                 + value
                                                 + companions(setting, value)));
-    }
-
-    /// Returns the minimum if there is one, and 0 and -1 if they are valid.
-    private static Stream<String> lowestValuesOf(Setting<?> setting) {
-        Object minimum = setting.fallbackFor(String.valueOf(Short.MIN_VALUE));
-        return Stream.of(String.valueOf(minimum), "0", "-1")
-                .flatMap(text -> Stream.ofNullable(setting.tryParse(text)))
-                .map(String::valueOf)
-                .distinct();
     }
 
     /// Returns assignments of the other settings that would conflict with this value.

@@ -67,6 +67,10 @@ public final class Setting<T extends @Nullable Object> {
         return required;
     }
 
+    public Bounds bounds() {
+        return bounds;
+    }
+
     /// The unit of a numeric value.
     public Unit unit() {
         return unit;

@@ -1,12 +1,12 @@
 package dev.odradek.broker.simulation.workload.group;
 
 import dev.odradek.broker.share.DeadLetterHistory;
-import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.wire.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /// Constructed histories of groups that the checks must reject.
 class GroupHistoriesTest {
+    private static final int DELIVERIES_MAX = 5;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
     private final GroupHistory history = new GroupHistory("g");
@@ -42,7 +42,7 @@ class GroupHistoriesTest {
 
     @Test
     void detectsDeadLetterOfRecordThatWasNotRejected() {
-        var outcomes = new ShareOutcomes("g");
+        var outcomes = new ShareOutcomes("g", DELIVERIES_MAX);
         outcomes.delivered(0, 1);
         outcomes.rejectSent(0, 0);
         outcomes.deadLetterRead(0, 1);
@@ -52,10 +52,10 @@ class GroupHistoriesTest {
 
     @Test
     void detectsDeadLetterForMarker() {
-        var outcomes = new ShareOutcomes("g:t-0");
+        var outcomes = new ShareOutcomes("g:t-0", DELIVERIES_MAX);
         outcomes.markerAt(1);
 
         DeadLetterHistory.NO_GAP.assertViolatedBy(
-                () -> outcomes.deadLetterRead(1, ClusterPlan.SHARE_MAX_DELIVERIES));
+                () -> outcomes.deadLetterRead(1, DELIVERIES_MAX));
     }
 }

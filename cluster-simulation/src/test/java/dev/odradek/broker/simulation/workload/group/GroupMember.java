@@ -6,7 +6,6 @@ import dev.odradek.broker.simulation.client.ClusterClient;
 import dev.odradek.broker.simulation.client.CoordinatorClient;
 import dev.odradek.broker.simulation.client.CoordinatorClient.CoordinatorCall;
 import dev.odradek.broker.simulation.client.CoordinatorClient.Key;
-import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.sim.Exemption;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -41,6 +40,7 @@ final class GroupMember {
     private static final long UNKNOWN = -1;
 
     private final String name;
+    private final int sessionMs;
     private final GroupHistory history;
     private final ClusterClient client;
     private final CoordinatorClient coordinators;
@@ -67,10 +67,12 @@ final class GroupMember {
         int epoch();
     }
 
+    /// @param sessionMs the session timeout of the member's protocol
     /// @param client the member's own connections
     /// @param nowMs the true simulated time
     GroupMember(
             String name,
+            int sessionMs,
             GroupHistory history,
             ClusterClient client,
             SplittableRandom random,
@@ -78,6 +80,7 @@ final class GroupMember {
             Predicate<PeerAddress> isNewestCoordinator,
             Function<GroupMember, Membership> membership) {
         this.name = name;
+        this.sessionMs = sessionMs;
         this.history = history;
         this.client = client;
         this.coordinators = new CoordinatorClient(client);
@@ -193,7 +196,7 @@ final class GroupMember {
     /// when it receives a request, which is after the member sent it.
     boolean isCertainlyMember() {
         return !stopped
-                && nowMs() < recognizedMs + ClusterPlan.GROUP_SESSION_MS
+                && nowMs() < recognizedMs + sessionMs
                 && nowMs() < undisturbedMs + REBALANCE_MS;
     }
 

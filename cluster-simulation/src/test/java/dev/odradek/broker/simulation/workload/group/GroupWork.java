@@ -3,6 +3,10 @@ package dev.odradek.broker.simulation.workload.group;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.table.GroupSettings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.broker.simulation.client.ClusterClient;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.node.ClusterPlan;
@@ -38,6 +42,7 @@ final class GroupWork {
 
     private final TaskQueue operator;
     private final ClusterState state;
+    private final BrokerConfig config;
     private final List<ClusterClient> clients;
     private final List<String> groupIds;
     private final SplittableRandom random;
@@ -58,6 +63,7 @@ final class GroupWork {
             @Nullable Function<String, ShareGroupHistory> shares) {
         this.operator = cluster.operator;
         this.state = cluster.state;
+        this.config = cluster.setup.brokerConfig();
         this.groupIds = groupIds;
         this.clients =
                 Stream.generate(cluster::newClient)
@@ -194,7 +200,7 @@ final class GroupWork {
             }
             return application == null
                     ? history.isSettled(partitions)
-                    : history.isSettled(application.partitions()) && application.hasStandbys();
+                    : history.isSettled(application.partitions()) && application.hasStandbys(config.get(StreamsGroupSettings.GROUP_STREAMS_NUM_STANDBY_REPLICAS));
         }
 
         void join() {
@@ -226,6 +232,7 @@ final class GroupWork {
             var member =
                     new GroupMember(
                             (shared != null ? "share" : kind) + started++,
+                            sessionMs(classic),
                             history,
                             client,
                             random.split(),
@@ -234,6 +241,18 @@ final class GroupWork {
                             membership);
             members.put(member, client);
             member.begin();
+        }
+
+        private int sessionMs(boolean isClassic) {
+            if (shared != null) {
+                return config.get(ShareGroupSettings.GROUP_SHARE_SESSION_TIMEOUT_MS);
+            }
+            if (application != null) {
+                return config.get(StreamsGroupSettings.GROUP_STREAMS_SESSION_TIMEOUT_MS);
+            }
+            return isClassic
+                    ? ClusterPlan.GROUP_SESSION_MS
+                    : config.get(GroupSettings.GROUP_CONSUMER_SESSION_TIMEOUT_MS);
         }
 
         private void end(GroupMember member) {

@@ -1,9 +1,10 @@
 package dev.odradek.broker.simulation.workload.group;
 
 import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.table.ShareGroupSettings;
 import dev.odradek.broker.share.ShareHistory;
 import dev.odradek.broker.simulation.invariant.History;
-import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
@@ -18,6 +19,8 @@ final class ShareGroupHistory {
     static final String EARLIEST_GROUP = ShareWorkload.GROUP_IDS.getLast();
 
     private final String groupId;
+    private final int lockMs;
+    private final int deliveriesMax;
     private final History written;
     private final Leaders leaders;
     private final Map<TopicPartition, ShareHistory> partitions = new TreeMap<>();
@@ -44,8 +47,10 @@ final class ShareGroupHistory {
     }
 
     /// @param written receives the records that members read, and knows which records exist
-    ShareGroupHistory(String groupId, History written, Leaders leaders, Bounds bounds) {
+    ShareGroupHistory(String groupId, BrokerConfig config, History written, Leaders leaders, Bounds bounds) {
         this.groupId = groupId;
+        this.lockMs = config.get(ShareGroupSettings.GROUP_SHARE_RECORD_LOCK_DURATION_MS);
+        this.deliveriesMax = config.get(ShareGroupSettings.GROUP_SHARE_DELIVERY_COUNT_LIMIT);
         this.written = written;
         this.leaders = leaders;
         this.bounds = bounds;
@@ -57,13 +62,13 @@ final class ShareGroupHistory {
                 _ ->
                         new ShareHistory(
                                 groupId + ":" + partition,
-                                ClusterPlan.SHARE_LOCK_MS,
-                                ClusterPlan.SHARE_MAX_DELIVERIES));
+                                lockMs,
+                                deliveriesMax));
     }
 
     ShareOutcomes outcomes(TopicPartition partition) {
         return outcomes.computeIfAbsent(
-                partition, _ -> new ShareOutcomes(groupId + ":" + partition));
+                partition, _ -> new ShareOutcomes(groupId + ":" + partition, deliveriesMax));
     }
 
     Stream<ShareOutcomes> outcomes() {

@@ -1,7 +1,6 @@
 package dev.odradek.broker.simulation.workload.group;
 
 import dev.odradek.broker.share.DeadLetterHistory;
-import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import java.util.HashMap;
@@ -15,6 +14,7 @@ import java.util.TreeSet;
 /// appear in that topic. This covers both rejections and the delivery limit.
 final class ShareOutcomes {
     private final String name;
+    private final int deliveriesMax;
 
     /// The number of accepts by offset that were sent and are not known to have failed.
     private final Map<Long, Integer> accepts = new HashMap<>();
@@ -29,8 +29,9 @@ final class ShareOutcomes {
     private long deletedBefore;
 
     /// @param name the group and the partition, for messages
-    ShareOutcomes(String name) {
+    ShareOutcomes(String name, int deliveriesMax) {
         this.name = name;
+        this.deliveriesMax = deliveriesMax;
     }
 
     void delivered(long first, long last) {
@@ -84,7 +85,7 @@ final class ShareOutcomes {
     /// @param deliveries the delivery count in the dead-letter record
     void deadLetterRead(long offset, int deliveries) {
         ViolationException.check(
-                rejected.contains(offset) || deliveries >= ClusterPlan.SHARE_MAX_DELIVERIES,
+                rejected.contains(offset) || deliveries >= deliveriesMax,
                 DeadLetterHistory.NOT_ACCEPTED,
                 "%s: record %d is in the dead-letter topic after %d deliveries and no rejection",
                 name,

@@ -163,17 +163,19 @@ public final class StreamsApplication {
         }
     }
 
-    /// Whether each stateful task has exactly one standby, provided that there is a second process.
-    boolean hasStandbys() {
+    /// Whether each stateful task has the configured number of standbys, as far as there are other
+    /// processes for them.
+    boolean hasStandbys(int configured) {
         List<StreamsMembership> running =
                 threads.stream().filter(thread -> !thread.isStopped()).toList();
-        if (running.stream().map(StreamsMembership::processId).distinct().count() < 2) {
+        long processes = running.stream().map(StreamsMembership::processId).distinct().count();
+        if (processes < 2) {
             return true;
         }
         for (int i = 0; i < repartitions; i++) {
             var task = new Task(SECOND, i);
             if (running.stream().filter(thread -> thread.tasks().get(task) == Role.STANDBY).count()
-                    != 1) {
+                    != Math.min(configured, processes - 1)) {
                 return false;
             }
         }

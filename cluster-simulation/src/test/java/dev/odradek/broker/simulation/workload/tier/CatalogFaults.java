@@ -96,7 +96,10 @@ final class CatalogFaults {
                     && !cluster.fleet.hasBrokenDirectory(node)
                     && ReplicaFiles.directory(node, leader.topicPartition())
                             instanceof Path directory) {
+                // A cut in an earlier segment would be damage, which keeps the later records.
+                List<Path> segments = ReplicaFiles.segments(node.machine.disk(), directory);
                 StoredBatch.between(node.machine.disk(), directory, offset, Long.MAX_VALUE).stream()
+                        .filter(batch -> batch.file().equals(segments.getLast()))
                         .findFirst()
                         .ifPresent(batch -> cutWithin(batch, node, cluster.durability.of(leader)));
             }
