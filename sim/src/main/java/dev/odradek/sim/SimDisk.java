@@ -3,6 +3,7 @@ package dev.odradek.sim;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.time.Clock;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -384,6 +386,19 @@ public final class SimDisk {
     /// Like [#peek], for the identity of a file; -1 if there is no such file.
     public synchronized long peekInode(Path path) {
         return node(path) instanceof SimFile file ? file.id : -1;
+    }
+
+    /// Makes `sent`, a copy of the bytes at `position` of a file, follow the pages of that file.
+    ///
+    /// @return empty if the file does not have these bytes, as after it was replaced
+    public synchronized Optional<SharedPages> sharePages(
+            Path path, int position, ByteBuf sent, int pageBytes) {
+        if (!(node(path) instanceof SimFile file && file.holds(position, sent))) {
+            return Optional.empty();
+        }
+        var pages = new SharedPages(file, position, sent, pageBytes);
+        file.sharedPages.add(pages);
+        return Optional.of(pages);
     }
 
     /// Like [#peek], for the sorted names in a directory. Empty if there is no such directory.

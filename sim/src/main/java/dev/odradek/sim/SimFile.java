@@ -1,6 +1,8 @@
 package dev.odradek.sim;
 
 import dev.odradek.base.check.Invariant;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +31,8 @@ final class SimFile extends SimNode {
     private final List<Change> changes = new ArrayList<>();
     // Pages that are not in the page cache.
     private final BitSet evictedPages = new BitSet();
+    // The ranges that were sent with zero copy, and have not been read yet.
+    final List<SharedPages> sharedPages = new ArrayList<>();
     final FailedWrites failedWrites = new FailedWrites();
     final SimVolume volume;
     long modifiedMs;
@@ -50,6 +54,11 @@ final class SimFile extends SimNode {
 
     byte[] liveContent() {
         return Arrays.copyOf(live, liveBytes);
+    }
+
+    boolean holds(int position, ByteBuf bytes) {
+        return position + bytes.readableBytes() <= liveBytes
+                && bytes.equals(Unpooled.wrappedBuffer(live, position, bytes.readableBytes()));
     }
 
     boolean isDirty() {
@@ -110,6 +119,7 @@ final class SimFile extends SimNode {
         System.arraycopy(bytes, 0, live, change.position, bytes.length);
         liveBytes = Math.max(liveBytes, change.position + bytes.length);
         // A write goes through the page cache.
+        sharedPages.forEach(pages -> pages.onWrite(change.position, bytes));
         load(position, bytes.length);
     }
 
@@ -119,6 +129,7 @@ final class SimFile extends SimNode {
             version++;
             Arrays.fill(live, (int) sizeBytes, liveBytes, (byte) 0);
             liveBytes = (int) sizeBytes;
+            sharedPages.forEach(pages -> pages.onTruncation(liveBytes));
         }
     }
 
@@ -161,6 +172,7 @@ final class SimFile extends SimNode {
         persistRandomly(random);
         version += changes.isEmpty() ? 0 : 1;
         changes.clear();
+        sharedPages.clear();
         live = durable.clone();
         liveBytes = durableBytes;
     }

@@ -5,6 +5,7 @@ import dev.odradek.base.task.TaskQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -17,7 +18,7 @@ import java.util.random.RandomGenerator;
 /// | the peer | the buffer is full | until |
 /// | --- | --- | --- |
 /// | reads slowly | once in every frame | its read delay has passed |
-/// | is paused or cut off | in most large frames | it can read again |
+/// | is paused or cut off | in most large frames without [FileParts] | it can read again |
 /// | is healthy | in a few large frames, several times | a millisecond later |
 public final class SimSendBuffer {
     /// Heartbeats and votes are smaller.
@@ -34,6 +35,8 @@ public final class SimSendBuffer {
     private final UnaryOperator<ByteBuf> filter;
     private final Runnable onRoom;
     private final ArrayDeque<Stop> stops = new ArrayDeque<>();
+    // One element for each announced frame that has not been sent.
+    private final ArrayDeque<FileParts> fileParts = new ArrayDeque<>();
     // The written bytes from the start of the first frame that has not been sent in full.
     private final ByteBuf unsent = Unpooled.buffer();
     // Positions in the stream: announced >= written >= accepted.
@@ -41,6 +44,15 @@ public final class SimSendBuffer {
     private long written;
     private long accepted;
     private boolean awaitsPeer;
+
+    /// The parts of a frame that are sent from files with zero copy.
+    @FunctionalInterface
+    public interface FileParts {
+        FileParts NONE = _ -> List.of();
+
+        /// Makes these parts of the frame's payload follow the pages of their files.
+        List<SharedPages> share(ByteBuf payload);
+    }
 
     /// A position in the stream at which the buffer is full for at least `delayMs`.
     private record Stop(long position, long delayMs) {}
@@ -64,7 +76,8 @@ public final class SimSendBuffer {
     ///
     /// @param sizeBytes includes the length prefix
     /// @param mayBeReadSlowly whether [SimHost#readDelayMs(long)] applies to it
-    public void announce(int sizeBytes, boolean mayBeReadSlowly) {
+    public void announce(int sizeBytes, boolean mayBeReadSlowly, FileParts parts) {
+        fileParts.add(parts);
         long start = announced;
         announced += sizeBytes;
         long delayMs = mayBeReadSlowly ? socket.peerReadDelayMs() : 0;
@@ -72,12 +85,18 @@ public final class SimSendBuffer {
             stops.add(new Stop(random.nextLong(start + 1, announced), delayMs));
         } else if (sizeBytes >= LARGE_FRAME_BYTES
                 && (socket.isPeerStalled()
-                        ? random.nextInt(STALLED_FRAMES_PER_FIT) > 0
+                        ? !fitsWhileStalled(parts)
                         : random.nextInt(HEALTHY_FRAMES_PER_SPLIT) == 0)) {
             random.longs(1 + random.nextInt(STOPS_PER_FRAME_MAX), start + 1, announced)
                     .sorted()
                     .forEach(position -> stops.add(new Stop(position, 1)));
         }
+    }
+
+    /// Only the pages of a frame that has left in full can change unnoticed, so most of those fit.
+    private boolean fitsWhileStalled(FileParts parts) {
+        boolean isRareCase = random.nextInt(STALLED_FRAMES_PER_FIT) == 0;
+        return parts.equals(FileParts.NONE) ? isRareCase : !isRareCase;
     }
 
     /// Returns the number of bytes that can be written before the buffer is full.
@@ -102,7 +121,7 @@ public final class SimSendBuffer {
         accepted = Math.min(written, limit());
         while (hasAcceptedFrame()) {
             int sizeBytes = unsent.readInt();
-            socket.send(filter.apply(unsent.readRetainedSlice(sizeBytes)));
+            socket.send(filter.apply(unsent.readRetainedSlice(sizeBytes)), fileParts.remove());
         }
         unsent.discardSomeReadBytes();
         if (accepted == limit() && !awaitsPeer) {

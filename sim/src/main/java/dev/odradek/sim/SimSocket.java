@@ -27,7 +27,7 @@ final class SimSocket implements PeerConnection {
     private boolean ended;
     // Whether the owner has closed the connection and wants no further events.
     private boolean closed;
-    private final List<byte[]> pendingFrames = new ArrayList<>();
+    private final List<Packet.Frame> pendingFrames = new ArrayList<>();
 
     SimSocket(SimHost host, int port) {
         this.host = host;
@@ -82,15 +82,20 @@ final class SimSocket implements PeerConnection {
 
     @Override
     public void send(ByteBuf frame) {
+        send(frame, SimSendBuffer.FileParts.NONE);
+    }
+
+    void send(ByteBuf frame, SimSendBuffer.FileParts parts) {
         byte[] bytes = ByteBufUtil.getBytes(frame);
         frame.release();
         if (ended || hasDied()) {
             return;
         }
+        var packet = new Packet.Frame(bytes, parts.share(Unpooled.wrappedBuffer(bytes)));
         if (open) {
-            out().send(new Packet.Frame(bytes));
+            out().send(packet);
         } else {
-            pendingFrames.add(bytes);
+            pendingFrames.add(packet);
         }
     }
 
@@ -130,7 +135,7 @@ final class SimSocket implements PeerConnection {
                 if (!ended) {
                     open = true;
                     dispatch(PeerEvents::onOpen);
-                    pendingFrames.forEach(bytes -> out().send(new Packet.Frame(bytes)));
+                    pendingFrames.forEach(out()::send);
                     pendingFrames.clear();
                 }
             }
@@ -138,7 +143,10 @@ final class SimSocket implements PeerConnection {
                 if (ended) {
                     sendReset();
                 } else {
-                    dispatch(events -> events.onFrame(Unpooled.wrappedBuffer(frame.bytes())));
+                    dispatch(events -> {
+                        frame.pages().forEach(SharedPages::onRead);
+                        events.onFrame(Unpooled.wrappedBuffer(frame.bytes()));
+                    });
                 }
             }
             case Packet.End end -> closeAndNotify(end.cause());

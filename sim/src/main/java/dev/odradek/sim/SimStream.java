@@ -2,6 +2,7 @@ package dev.odradek.sim;
 
 import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /// The packets in flight in one direction of a connection. They arrive in order, but the stream can
 /// end at any point.
@@ -14,7 +15,8 @@ final class SimStream {
         /// The server accepts the connection.
         record Accept() implements Packet {}
 
-        record Frame(byte[] bytes) implements Packet {}
+        /// @param pages the parts of `bytes` that can change until the frame is read
+        record Frame(byte[] bytes, List<SharedPages> pages) implements Packet {}
 
         record End(DisconnectCause cause) implements Packet {}
     }

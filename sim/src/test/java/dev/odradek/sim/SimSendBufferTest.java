@@ -56,7 +56,7 @@ class SimSendBufferTest {
     private void sendAll() {
         for (int i = 0; i < FRAMES; i++) {
             unwritten.writeInt(PAYLOAD_BYTES).writeInt(i).writeZero(PAYLOAD_BYTES - Integer.BYTES);
-            buffer.announce(Integer.BYTES + PAYLOAD_BYTES, true);
+            buffer.announce(Integer.BYTES + PAYLOAD_BYTES, true, SimSendBuffer.FileParts.NONE);
         }
         write();
     }

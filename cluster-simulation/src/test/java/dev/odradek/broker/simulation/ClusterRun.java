@@ -74,6 +74,9 @@ public final class ClusterRun {
         if (scenario.has(Trait.TIMED_FLUSHES)) {
             drawFlushTimes(random.split());
         }
+        if (scenario.has(Trait.ZERO_COPY)) {
+            cluster.fleet.all().forEach(ClusterNode::enableZeroCopy);
+        }
         workloads.add(topics);
         workloads.add(strikes);
         workloads.add(new RecoveryWorkload(cluster, topics, scenario));

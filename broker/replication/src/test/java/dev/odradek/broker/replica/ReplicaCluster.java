@@ -78,7 +78,7 @@ final class ReplicaCluster {
     Consumer<ByteBuf> corruption = _ -> {};
 
     /// Sends records as `sendfile` does. If null, they are copied.
-    @Nullable SharedPages pages;
+    @Nullable ZeroCopyLinks zeroCopy;
 
     /// Whether leaders deny the fetches of consumers, as without Read permission.
     boolean deniesConsumers;

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 
 /// Brokers 1 and 2 lead in turns without reaching each other, so their logs diverge. Broker 3
 /// leaves a response of broker 1 unread, while that broker replaces its records with those of
-/// broker 2; see [SharedPages]. All elections are clean.
+/// broker 2; see [ZeroCopyLinks]. All elections are clean.
 final class RewriteSchedule {
     /// Whatever a response has turned into, the replicas end up with the same batches.
     static final NamedInvariant REWRITE_LEAVES_NO_TRACE = NamedInvariant.of("RewriteLeavesNoTrace");
@@ -20,7 +20,7 @@ final class RewriteSchedule {
 
     private final SplittableRandom random;
     private final ReplicaCluster cluster;
-    private final SharedPages pages;
+    private final ZeroCopyLinks links;
     private int records;
 
     RewriteSchedule(long seed) throws IOException {
@@ -33,8 +33,8 @@ final class RewriteSchedule {
         // Only the sender can protect a batch whose epoch is on another page than its CRC.
         boolean isKafka = random.nextBoolean();
         int pageBytes = batchBytes * random.nextInt(2, 7) + (isKafka ? 0 : BatchLayout.MAGIC_AT);
-        pages = new SharedPages(pageBytes, batchBytes, isKafka);
-        cluster.pages = pages;
+        links = new ZeroCopyLinks(pageBytes, isKafka);
+        cluster.zeroCopy = links;
     }
 
     void run() throws IOException {
@@ -54,7 +54,7 @@ final class RewriteSchedule {
         }
         elect(1);
         append(1, random.nextInt(2));
-        pages.stall(3, 4 * STEP_MS);
+        links.stall(3, 4 * STEP_MS);
         cluster.unreachable.remove(3);
         append(1, random.nextInt(1, 4));
 

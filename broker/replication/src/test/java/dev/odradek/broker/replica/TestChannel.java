@@ -9,6 +9,7 @@ import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.epoch.EpochEndOffset;
+import dev.odradek.sim.SharedPages;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
@@ -46,7 +47,7 @@ final class TestChannel implements PeerChannel {
     private static final class Exchange {
         final Message request;
         final Consumer<@Nullable Message> done;
-        final List<Runnable> pageReads = new ArrayList<>();
+        final List<SharedPages> pages = new ArrayList<>();
         boolean hasArrived;
         boolean served;
         boolean isLost;
@@ -199,8 +200,8 @@ final class TestChannel implements PeerChannel {
                         + sizeBytes / cluster.bytesPerMs
                         + cluster.holdsResponsesMs;
         cluster.holdsResponsesMs = 0;
-        if (cluster.pages != null && sizeBytes > 0) {
-            busyUntilMs += cluster.pages.unreadMs(from.id);
+        if (cluster.zeroCopy != null && sizeBytes > 0) {
+            busyUntilMs += cluster.zeroCopy.unreadMs(from.id);
         }
         var _ =
                 from.loop.schedule(
@@ -214,7 +215,7 @@ final class TestChannel implements PeerChannel {
                                 if (first.response instanceof FetchResponse fetch) {
                                     traffic.onReceived(fetch);
                                 }
-                                first.pageReads.forEach(Runnable::run);
+                                first.pages.forEach(SharedPages::onRead);
                                 first.done.accept(first.response);
                             }
                             serveNext();
@@ -232,8 +233,10 @@ final class TestChannel implements PeerChannel {
                         } catch (IOException e) {
                             throw new AssertionError(e);
                         }
-                        if (cluster.pages != null && !slice.isEmpty()) {
-                            exchange.pageReads.add(cluster.pages.send(to.disk, slice, records));
+                        if (cluster.zeroCopy != null && !slice.isEmpty()) {
+                            cluster.zeroCopy
+                                    .send(to.disk, slice, records)
+                                    .ifPresent(exchange.pages::add);
                         }
                         slice.release();
                         cluster.corruption.accept(records);

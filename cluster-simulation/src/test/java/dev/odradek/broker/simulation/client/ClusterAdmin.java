@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation.client;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.simulation.invariant.Durability;
 import dev.odradek.broker.simulation.invariant.PartitionDurability;
@@ -255,9 +256,30 @@ public final class ClusterAdmin {
 
     public void elect(String name, int index, int timeoutMs) {
         var partition = new TopicPartition(name, index);
-        durability.onPreferredElection(partition);
+        durability.onPreferredElection(partition, timeoutMs);
         onLeaderMove.accept(partition);
         send(Apis.ELECT_LEADERS, election(name, index).timeoutMs(timeoutMs));
+    }
+
+    /// Requests, once, that the first of a partition's replicas leads it, without a handover.
+    ///
+    /// @param replicas the current replicas in a new order
+    public void forceLeader(TopicPartition partition, List<Integer> replicas) {
+        PeerAddress broker = ClusterPlan.brokerAddress(replicas.getFirst());
+        notes.accept("admin: force the leader of " + partition + " with " + replicas);
+        requested.onReassignment(partition, replicas);
+        client.send(
+                broker,
+                Apis.ALTER_PARTITION_REASSIGNMENTS,
+                _ -> reassignment(partition.topic(), partition.partition(), replicas),
+                _ -> {
+                    durability.onPreferredElection(partition, 0);
+                    client.send(
+                            broker,
+                            Apis.ELECT_LEADERS,
+                            _ -> election(partition.topic(), partition.partition()).timeoutMs(0),
+                            _ -> {});
+                });
     }
 
     /// Requests an unclean leader election, once.
@@ -358,17 +380,20 @@ public final class ClusterAdmin {
     public void reassign(String name, int index, @Nullable List<Integer> target) {
         requested.onReassignment(new TopicPartition(name, index), target);
         onLeaderMove.accept(new TopicPartition(name, index));
+        send(Apis.ALTER_PARTITION_REASSIGNMENTS, reassignment(name, index, target));
+    }
+
+    private static AlterPartitionReassignmentsRequest reassignment(
+            String name, int index, @Nullable List<Integer> target) {
         var topic = new AlterPartitionReassignmentsRequest.ReassignableTopic().name(name);
         topic.partitions()
                 .add(
                         new AlterPartitionReassignmentsRequest.ReassignablePartition()
                                 .partitionIndex(index)
                                 .replicas(target));
-        send(
-                Apis.ALTER_PARTITION_REASSIGNMENTS,
-                new AlterPartitionReassignmentsRequest()
-                        .timeoutMs(TIMEOUT_MS)
-                        .topics(List.of(topic)));
+        return new AlterPartitionReassignmentsRequest()
+                .timeoutMs(TIMEOUT_MS)
+                .topics(List.of(topic));
     }
 
     /// Requests a move to another log directory, once.

@@ -181,7 +181,8 @@ public final class PartitionReader {
     private boolean mayBeOutsideLog() {
         long retainedFrom = missing.retainedFrom(partition);
         return Exemption.DELETED_RECORDS.appliesIf(retainedFrom > 0 && position <= retainedFrom)
-                || Exemption.PERMITTED_LOSS.appliesIf(missing.isLostRecord(partition, position - 1, lastEpoch));
+                || Exemption.PERMITTED_LOSS.appliesIf(
+                        missing.isLostRecord(partition, position - 1, lastEpoch));
     }
 
     /// @return false if it has stopped at a damaged batch

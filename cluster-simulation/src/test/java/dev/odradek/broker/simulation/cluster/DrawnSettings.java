@@ -59,7 +59,8 @@ public final class DrawnSettings {
     }
 
     private Map<String, String> draw(int count) {
-        for (Setting<?> setting : CANDIDATES.stream().sorted(comparingDouble(this::rank)).toList()) {
+        for (Setting<?> setting :
+                CANDIDATES.stream().sorted(comparingDouble(this::rank)).toList()) {
             if (drawn.size() < count && !SettingRestriction.leavesOut(scenario, setting)) {
                 drawValue(setting).ifPresent(value -> drawn.put(setting.name(), value));
             }

@@ -63,7 +63,9 @@ class DrawnSettingsTest {
                             .filter(each -> !SettingRestriction.leavesOut(each, setting))
                             .toList();
 
-            assertThat(eligible.isEmpty() || eligible.stream().anyMatch(each -> hasValue(each, setting)))
+            assertThat(
+                            eligible.isEmpty()
+                                    || eligible.stream().anyMatch(each -> hasValue(each, setting)))
                     .as("whether %s has a value; if not, leave it out with a reason", setting)
                     .isTrue();
         }

@@ -56,6 +56,7 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
         int brokers = drawBrokers(traits, maxBrokers, random);
         boolean isCombined =
                 !traits.contains(Trait.IMPAIRMENT)
+                        && !traits.contains(Trait.RIVAL_LEADERS)
                         && (maxBrokers == 1
                                 || traits.contains(Trait.SLOWDOWN)
                                 || random.nextBoolean());
@@ -111,7 +112,9 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
         if (traits.contains(Trait.SLOWDOWN)) {
             return random.nextInt(4) == 0 ? 3 : 2;
         }
-        return random.nextBoolean() ? Math.min(3, maxBrokers) : 1 + random.nextInt(maxBrokers);
+        return traits.contains(Trait.RIVAL_LEADERS) || random.nextBoolean()
+                ? Math.min(3, maxBrokers)
+                : 1 + random.nextInt(maxBrokers);
     }
 
     private static void set(Set<Trait> traits, Trait trait, boolean isPresent) {
@@ -164,7 +167,7 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
             setup.levels.remove(Feature.ELIGIBLE_LEADER_REPLICAS_VERSION.featureName());
         }
         if (has(Trait.SMALL_SEGMENTS)) {
-            setup.topicConfigs.put("internal.segment.bytes", "1500");
+            setup.topicConfigs.put("internal.segment.bytes", has(Trait.SHORT_RUN) ? "700" : "1500");
         }
         if (has(Trait.SHORT_TIMEOUTS) && !has(Trait.CALM)) {
             setup.settings.put("log.dir.failure.timeout.ms", "3000");
@@ -179,6 +182,9 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
             setup.settings.putAll(SHORT_RUN);
             setup.speedup = SHORT_RUN_SPEEDUP;
             setup.settings.replace("log.dir.failure.timeout.ms", "1000");
+        }
+        if (has(Trait.NO_FLUSH_WINDOW)) {
+            setup.settings.put("odradek.flush.window.ms", "0");
         }
         if (has(Trait.METADATA_SNAPSHOTS)) {
             setup.settings.putAll(METADATA_SNAPSHOTS);

@@ -35,8 +35,10 @@ record SettingRestriction(
                     leaveOut(
                             "group\\.(\\w+\\.)?(min|max)\\.(?!size|share).*",
                             "only limits the values of other settings"),
-leaveOut("log\\.(roll\\..*hours|segment\\.bytes)|metadata\\.log\\.segment\\.bytes", "no run reaches its lowest value"),
-leaveOut("compression\\..*\\.level", "only the codec's library reads it"),
+                    leaveOut(
+                            "log\\.(roll\\..*hours|segment\\.bytes)|metadata\\.log\\.segment\\.bytes",
+                            "no run reaches its lowest value"),
+                    leaveOut("compression\\..*\\.level", "only the codec's library reads it"),
                     needs("group\\.(?!share|coordinator).*", Trait.GROUPS),
                     needs(
                             "offsets?\\..*|group\\.coordinator\\..*",
@@ -66,7 +68,10 @@ leaveOut("compression\\..*\\.level", "only the codec's library reads it"),
                             .onlyWith(Trait.FLUSHES),
                     leaveOut("odradek\\.legacy\\.requests", "old clients need it")
                             .onlyWith(Trait.LEGACY_CLIENTS),
-leaveOut("log\\.message\\.timestamp\\.type", "the checks tell copies from client writes by their timestamps").onlyWith(Trait.MIRROR),
+                    leaveOut(
+                                    "log\\.message\\.timestamp\\.type",
+                                    "the checks tell copies from client writes by their timestamps")
+                            .onlyWith(Trait.MIRROR),
                     leaveOut(".*\\.(ms|bytes|threads)", "the deadlines of the checks depend on it")
                             .onlyWith(Trait.SLOWDOWN, Trait.IMPAIRMENT, Trait.BALANCER),
                     leaveOut("odradek\\.open\\.files\\.max", "a full HandleCache evicts at random"),
@@ -93,9 +98,17 @@ leaveOut("log\\.message\\.timestamp\\.type", "the checks tell copies from client
                             "message\\.max\\.bytes|max\\.decompressed\\.message\\.bytes",
                             1_000,
                             "the clients' batches must fit"),
-leaveOut("internal\\.metadata\\.log\\.segment\\.bytes", "bypasses a minimum that every batch needs"),
-atLeast("server\\.max\\.startup\\.time\\.ms", HOUR_MS, "faults delay the startup"),
-atLeast(".*\\.bytes\\.per\\.second", 5_000, "the logs must be copied and read in time"),
+                    leaveOut(
+                            "internal\\.metadata\\.log\\.segment\\.bytes",
+                            "bypasses a minimum that every batch needs"),
+                    atLeast(
+                            "server\\.max\\.startup\\.time\\.ms",
+                            HOUR_MS,
+                            "faults delay the startup"),
+                    atLeast(
+                            ".*\\.bytes\\.per\\.second",
+                            5_000,
+                            "the logs must be copied and read in time"),
                     atLeast("offset\\.metadata\\.max\\.bytes", 0, "a commit must fit"),
                     atLeast("group\\.(\\w+\\.)?max\\.size", 16, "all members must fit"),
                     atLeast("transaction\\.max\\.timeout\\.ms", 10_000, "producers request this"),
@@ -118,7 +131,11 @@ atLeast(".*\\.bytes\\.per\\.second", 5_000, "the logs must be copied and read in
                             "(request\\.timeout|replica\\.(socket\\.timeout|lag\\.time\\.max))\\.ms",
                             30_000,
                             "the recovery waits for it after a lost response"),
-atMost("log\\.(initial\\.task\\.delay|retention\\.check\\.interval)\\.ms", 10_000, "the checks wait for retention and the scrub").onlyWith(Trait.TIERING, Trait.SCRUB),
+                    atMost(
+                                    "log\\.(initial\\.task\\.delay|retention\\.check\\.interval)\\.ms",
+                                    10_000,
+                                    "the checks wait for retention and the scrub")
+                            .onlyWith(Trait.TIERING, Trait.SCRUB),
                     require(
                             "broker\\.(heartbeat|session)\\..*",
                             config ->

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -177,6 +178,17 @@ public final class SimCluster implements AutoCloseable {
                         step.run();
                     }
                 });
+    }
+
+    /// Runs a step once a condition holds or `withinMs` have passed, unless the cluster has been
+    /// healed by then.
+    public void whenOrAfter(BooleanSupplier condition, long pollMs, long withinMs, Runnable step) {
+        if (withinMs <= 0 || condition.getAsBoolean()) {
+            step.run();
+        } else {
+            scheduleUnlessHealed(
+                    pollMs, () -> whenOrAfter(condition, pollMs, withinMs - pollMs, step));
+        }
     }
 
     /// Ends all faults, restores the links and restarts the nodes.

@@ -17,6 +17,8 @@ public enum Trait {
     MIN_ISR_ALL(8),
     /// Records are acknowledged only after they are flushed.
     FLUSHES(35),
+    /// As in Kafka, no timer flushes the logs, so a power cut can undo seconds of writes.
+    NO_FLUSH_WINDOW(0),
     /// Sessions and lag limits of a second or two, so that a short run has many elections.
     SHORT_TIMEOUTS(25),
     /// A few seconds of faults, with timeouts to match, on a cluster that has already started.
@@ -25,6 +27,9 @@ public enum Trait {
     EXTRA_TIME(0),
     /// Faults also follow the dangerous moments of the product.
     STRIKES(0),
+    /// The last fault destroys data, at the time when the logs are longest and all clients are
+    /// busy.
+    LAST_STRIKE(0),
     /// Each flush takes virtual time, so it can lose the race with an acknowledgement or a fault.
     TIMED_FLUSHES(0),
     /// A few settings have values from [DrawnSettings].
@@ -53,6 +58,8 @@ public enum Trait {
     /// Enough idle partitions for the paths that only a full broker takes, such as the journal of a
     /// checkpoint file.
     MANY_PARTITIONS(0),
+    /// Two replicas lead in quick turns without reaching each other, while the others freeze.
+    RIVAL_LEADERS(0),
     SMALL_SEGMENTS(25),
     RECORD_DELETIONS(20),
     UNCLEAN_ELECTIONS(10),
@@ -85,6 +92,9 @@ public enum Trait {
     DISTANT_BROKERS(0),
     /// Some brokers have pipelined replication turned off.
     UNPIPELINED_BROKERS(0),
+    /// Records are sent as with `sendfile`, so a truncation and an append can change them until the
+    /// receiver reads them.
+    ZERO_COPY(0),
     /// A slow disk, follower or client in an otherwise undisturbed cluster.
     SLOWDOWN(0),
     /// One lasting fault that the balancer must handle in time, in an otherwise undisturbed
@@ -111,6 +121,7 @@ public enum Trait {
         return switch (this) {
             case SHORT_RUN -> Set.of(SHORT_TIMEOUTS);
             case MANY_PARTITIONS -> Set.of(RECORD_DELETIONS);
+            case RIVAL_LEADERS -> Set.of(ACKS_ONE);
             case DEAD_LETTERS -> Set.of(SHARE_GROUPS);
             case IMPAIRMENT -> Set.of(CALM, METADATA_DIR, ONE_CONTROLLER);
             case BALANCER, TIERING -> Set.of(METADATA_DIR);
@@ -130,6 +141,8 @@ public enum Trait {
     Set<Trait> excluded() {
         return switch (this) {
 
+            // A third replica follows the rivals.
+            case RIVAL_LEADERS -> Set.of(ONE_REPLICA, TWO_REPLICAS);
             // Kafka 4 rejects old clients and copy writes.
             case UPGRADE -> Set.of(LEGACY_CLIENTS, MIRROR);
             // No older release has share.version 2.

@@ -57,6 +57,10 @@ public final class LogDamage {
             return ReplicaFiles.segments(node.machine.disk(), directory);
         }
 
+        List<StoredBatch> batchesIn(Path segment) {
+            return batches.stream().filter(batch -> batch.file().equals(segment)).toList();
+        }
+
         /// Returns the first and the last file of a kind, if there are any.
         List<Path> filesOf(SegmentFiles.Kind kind) {
             List<Path> all =
@@ -102,7 +106,7 @@ public final class LogDamage {
         return stateFiles.stream().filter(DamagedStateFile::remains).toList();
     }
 
-    /// Stops a broker, mostly cleanly, and damages one of its replicas before it starts again.
+    /// Stops or kills a broker, and damages one of its replicas before it starts again.
     ///
     /// @return false if it has no undamaged replica with committed records
     boolean inject(ClusterNode node) {
@@ -128,7 +132,7 @@ public final class LogDamage {
             }
             return true;
         });
-        if (random.nextInt(4) == 0) {
+        if (random.nextInt(cluster.setup.isShortRun() ? 2 : 4) == 0) {
             node.machine.kill();
         } else {
             node.restart();
@@ -218,6 +222,13 @@ public final class LogDamage {
             return;
         }
         boolean isLocal = !isTiered();
+        // Few logs of a short run have a segment to lose, so those that do get more of this fault.
+        if (cluster.setup.isShortRun()
+                && isLocal
+                && random.nextBoolean()
+                && loseAnySegment(disk, target)) {
+            return;
+        }
         int choice = random.nextInt(8);
         if (choice < 2) {
             damageAuxiliaryFile(disk, target, isLocal, isClean);
@@ -286,8 +297,7 @@ public final class LogDamage {
     /// After a crash, only a cut within a batch is certain to be noticed.
     private void shortenLog(Disk disk, Target target, boolean isClean) throws IOException {
         Path last = target.segments().getLast();
-        List<StoredBatch> tail =
-                target.batches.stream().filter(batch -> batch.file().equals(last)).toList();
+        List<StoredBatch> tail = target.batchesIn(last);
         if (isClean && (tail.isEmpty() || random.nextInt(3) == 0)) {
             disk.deleteTree(target.directory);
             target.partition.onDiskReplaced(target.node);
@@ -311,22 +321,43 @@ public final class LogDamage {
         if (!isClean || batch.file().equals(target.segments().getLast())) {
             kinds.remove(DamagedSegment.Kind.SHORTENED);
         }
-        List<StoredBatch> committed =
-                target.batches.stream().filter(each -> each.file().equals(batch.file())).toList();
         kinds.remove(DamagedSegment.Kind.LOST);
         DamagedSegment.Kind kind = any(kinds);
-        StoredBatch first = batch;
-        if (isInInventory(disk, target, batch.file())
-                && !mayBecomeLogStart(target, batch.file())
-                && random.nextInt(isClean ? 4 : 2) == 0) {
-            kind = DamagedSegment.Kind.LOST;
-            first = committed.getFirst();
+        if (mayLose(disk, target, batch.file()) && random.nextInt(isClean ? 4 : 2) == 0) {
+            lose(disk, target, batch.file());
+        } else {
+            inflict(disk, target, batch, kind);
         }
-        var segment =
-                new DamagedSegment(
-                        target.node, target.partition.name, first, committed.getLast().end(), kind);
+    }
+
+    /// @return false if the log has no segment whose loss the broker must notice
+    private boolean loseAnySegment(Disk disk, Target target) throws IOException {
+        List<Path> losable = new ArrayList<>();
+        for (Path segment : target.batches.stream().map(StoredBatch::file).distinct().toList()) {
+            if (mayLose(disk, target, segment)) {
+                losable.add(segment);
+            }
+        }
+        if (!losable.isEmpty()) {
+            lose(disk, target, any(losable));
+        }
+        return !losable.isEmpty();
+    }
+
+    private void lose(Disk disk, Target target, Path segment) throws IOException {
+        inflict(disk, target, target.batchesIn(segment).getFirst(), DamagedSegment.Kind.LOST);
+    }
+
+    private void inflict(Disk disk, Target target, StoredBatch first, DamagedSegment.Kind kind)
+            throws IOException {
+        int limit = target.batchesIn(first.file()).getLast().end();
+        var segment = new DamagedSegment(target.node, target.partition.name, first, limit, kind);
         segment.inflict(disk);
         onDamaged(target, segment);
+    }
+
+    private boolean mayLose(Disk disk, Target target, Path segment) throws IOException {
+        return isInInventory(disk, target, segment) && !mayBecomeLogStart(target, segment);
     }
 
     /// Whether the log may start after a lost segment, which [#deleteOldestSegment] covers. In the

@@ -13,7 +13,6 @@ import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +105,7 @@ public final class StaleFollowers implements Workload {
             others().forEach(id -> cluster.cut(follower, id));
             cluster.cut(follower, leader);
             topics.write(partition, 1);
-            when(this::isDeposed, ELECTION_MS_MAX, this::returnLeader);
+            cluster.whenOrAfter(this::isDeposed, POLL_MS, ELECTION_MS_MAX, this::returnLeader);
         }
 
         private boolean isDeposed() {
@@ -116,7 +115,7 @@ public final class StaleFollowers implements Workload {
 
         private void returnLeader() {
             others().forEach(id -> cluster.reconnect(leader, id));
-            when(this::isRewritten, REWRITE_MS_MAX, this::returnFollower);
+            cluster.whenOrAfter(this::isRewritten, POLL_MS, REWRITE_MS_MAX, this::returnFollower);
         }
 
         /// Whether the old leader has committed the offset at which the follower continues.
@@ -150,15 +149,6 @@ public final class StaleFollowers implements Workload {
         private IntStream others() {
             return IntStream.rangeClosed(1, cluster.setup.layout.nodes())
                     .filter(id -> id != leader && id != follower);
-        }
-    }
-
-    /// Runs `step` once the condition holds, or the time is up.
-    private void when(BooleanSupplier condition, long withinMs, Runnable step) {
-        if (withinMs <= 0 || condition.getAsBoolean()) {
-            step.run();
-        } else {
-            cluster.scheduleUnlessHealed(POLL_MS, () -> when(condition, withinMs - POLL_MS, step));
         }
     }
 }

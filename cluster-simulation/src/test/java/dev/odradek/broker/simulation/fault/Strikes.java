@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation.fault;
 
 import static dev.odradek.sim.FaultKind.CRASH_IN_CALL;
+import static dev.odradek.sim.FaultKind.DAMAGED_FILE;
 import static dev.odradek.sim.FaultKind.DISK_ERROR;
 import static dev.odradek.sim.FaultKind.ISOLATE;
 import static dev.odradek.sim.FaultKind.KILL;
@@ -22,6 +23,8 @@ import dev.odradek.broker.simulation.cluster.Workload;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +71,7 @@ public final class Strikes implements Workload {
     private final Map<Moment, Target> targets = new HashMap<>();
     private final MomentCounts counts = new MomentCounts();
     private final boolean isEnabled;
+    private final boolean strikesLast;
     private boolean isActive;
 
     /// The strikes at one moment. Each has its own random numbers, so that leaving one moment out
@@ -164,6 +168,7 @@ public final class Strikes implements Workload {
         this.topics = topics;
         this.ingredients = ingredients;
         this.isEnabled = scenario.has(Trait.STRIKES);
+        this.strikesLast = scenario.has(Trait.LAST_STRIKE);
         this.movesLeaders = scenario.has(Trait.TOPIC_CHANGES);
         this.seed = random.nextLong();
         this.commonPercent = 1 + random.nextInt(COMMON_PERCENT_MAX);
@@ -185,6 +190,24 @@ public final class Strikes implements Workload {
     @Override
     public void end() {
         isActive = false;
+        if (strikesLast) {
+            destroyData();
+        }
+    }
+
+    /// Cuts the power of all nodes if that can lose records, or else damages a file of one broker.
+    private void destroyData() {
+        List<ClusterNode> brokers = new ArrayList<>(cluster.fleet.presentBrokers());
+        Collections.shuffle(brokers, new SplittableRandom(seed));
+        FaultKind kind =
+                cluster.setup.faults.contains(POWER_CUT_OF_ALL) && !cluster.setup.layout.flushes()
+                        ? POWER_CUT_OF_ALL
+                        : DAMAGED_FILE;
+        for (ClusterNode broker : brokers) {
+            if (cluster.faults.strike(kind, broker.machine)) {
+                return;
+            }
+        }
     }
 
     public MomentCounts counts() {

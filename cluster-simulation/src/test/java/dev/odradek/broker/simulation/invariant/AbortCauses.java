@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// - an [Exemption], such as a permitted loss or an operator's abort.
 ///
 /// Only the last one explains the abort of a transaction that was committed elsewhere. The verdict
-/// waits for the end of the run, because a request can take effect long before its response arrives.
+/// waits for the end of the run, because a request can take effect long before its response
+/// arrives.
 public final class AbortCauses {
     public static final NamedInvariant NO_NEEDLESS_ABORT = NamedInvariant.of("NoNeedlessAbort");
 

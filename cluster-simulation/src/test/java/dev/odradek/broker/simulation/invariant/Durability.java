@@ -155,11 +155,11 @@ public final class Durability implements MissingRecords {
     }
 
     /// Notes a request for a preferred election before it is sent.
-    public void onPreferredElection(TopicPartition partition) {
+    public void onPreferredElection(TopicPartition partition, int timeoutMs) {
         of(partition)
                 .ifPresent(each ->
                         each.onPreferredElectionRequested(
-                                nodes.getFirst().machine.clock().monotonicMs()));
+                                nodes.getFirst().machine.clock().monotonicMs(), timeoutMs));
     }
 
     /// Notes the brokers that a controller reports as stalled or unreachable.

@@ -39,7 +39,8 @@ public final class LogTail {
     /// Reads what the last process and the faults have left. Must be called before recovery.
     void onProcessStart() {
         long intactEnd =
-                ReplicaFiles.intactEnd(node.machine.disk(), log.directory(), known.lineage::epochAt);
+                ReplicaFiles.intactEnd(
+                        node.machine.disk(), log.directory(), known.lineage::epochAt);
         end = Math.min(end, intactEnd);
     }
 

@@ -37,10 +37,8 @@ public final class PartitionDurability {
     public static final NamedInvariant DAMAGE_NEVER_SPREADS =
             NamedInvariant.of("DamageNeverSpreads");
 
-    // The limit of a handover before a shutdown, from docs/reference/planned-moves.md.
+    // The limit of a handover with a deadline, from docs/reference/planned-moves.md.
     private static final long HANDOVER_MS = 5_000;
-    // Half of the timeout of the simulated operator's requests.
-    private static final long REQUESTED_HANDOVER_MS = 2_500;
     private static final long REQUEST_DELAY_MS_MAX = 30_000;
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
@@ -56,7 +54,8 @@ public final class PartitionDurability {
     private final TreeSet<Integer> uncleanEpochs = new TreeSet<>();
     private final TreeSet<Integer> failoverEpochs = new TreeSet<>();
     private final TreeSet<Integer> unobservedEpochs = new TreeSet<>();
-    private final TreeSet<Long> electionRequestsMs = new TreeSet<>();
+    // The time of each request for an election, by the earliest end of its handover.
+    private final TreeMap<Long, Long> electionRequestsMs = new TreeMap<>();
     private final Map<Integer, Integer> leadersByEpoch = new TreeMap<>();
     private final TreeSet<Integer> everDamaged = new TreeSet<>();
     private final TreeSet<Integer> everRemoved = new TreeSet<>();
@@ -163,12 +162,12 @@ public final class PartitionDurability {
 
     /// Whether a requested election may have stopped waiting for the leader.
     private boolean mayHaveTimedOut(long nowMs) {
-        return electionRequestsMs.floor(nowMs - REQUESTED_HANDOVER_MS) instanceof Long requestMs
-                && nowMs - requestMs <= REQUEST_DELAY_MS_MAX;
+        return electionRequestsMs.floorEntry(nowMs) instanceof Map.Entry<Long, Long> request
+                && nowMs - request.getValue() <= REQUEST_DELAY_MS_MAX;
     }
 
-    void onPreferredElectionRequested(long nowMs) {
-        electionRequestsMs.add(nowMs);
+    void onPreferredElectionRequested(long nowMs, int timeoutMs) {
+        electionRequestsMs.put(nowMs + Math.min(HANDOVER_MS, timeoutMs / 2), nowMs);
     }
 
     public void onUncleanElectionRequested() {

@@ -275,7 +275,10 @@ public final class ReplicationLedger {
         PartitionDurability known = seen.known;
         PartitionLog log = partition.log();
         if (highWatermark < seen.peak
-                && (Exemption.PERMITTED_LOSS.appliesIf(known.isLostRecord(seen.peak - 1, seen.epochsAtPeak.epochForOffset(seen.peak - 1)))
+                && (Exemption.PERMITTED_LOSS.appliesIf(
+                                known.isLostRecord(
+                                        seen.peak - 1,
+                                        seen.epochsAtPeak.epochForOffset(seen.peak - 1)))
                         || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
                                 known.mayRestartCopy(node.id, log)))) {
             seen.peak = highWatermark;
@@ -315,7 +318,8 @@ public final class ReplicationLedger {
                             epoch == -1
                                     && expected != NOT_COMMITTED
                                     && known.deleted.mayBeRevived(highWatermark - 1))
-                    && !Exemption.PERMITTED_LOSS.appliesIf(known.isLostRecord(highWatermark - 1, epoch))) {
+                    && !Exemption.PERMITTED_LOSS.appliesIf(
+                            known.isLostRecord(highWatermark - 1, epoch))) {
                 check(
                         false,
                         COMMITTED_EPOCHS_AGREE,

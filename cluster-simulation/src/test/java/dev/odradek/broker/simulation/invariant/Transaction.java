@@ -13,7 +13,8 @@ import java.util.Set;
 public final class Transaction {
     private static final long NEVER = Long.MAX_VALUE;
 
-    // How long a leader tries to read the outcome from other logs, from docs/operating/durability.md.
+    // How long a leader tries to read the outcome from other logs, from
+    // docs/operating/durability.md.
     private static final long RESOLUTION_MS = 30_000;
 
     final TransactionOwner owner;

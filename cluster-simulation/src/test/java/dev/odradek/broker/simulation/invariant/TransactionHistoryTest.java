@@ -238,7 +238,8 @@ class TransactionHistoryTest {
         AbortCauses.Request init = history.aborts.sent(ID, true);
         init.responded(ErrorCode.NONE);
         var next =
-                new TransactionOwner(ID, hasEpochPerTransaction, TIMEOUT_MS, 7, (short) epoch, init);
+                new TransactionOwner(
+                        ID, hasEpochPerTransaction, TIMEOUT_MS, 7, (short) epoch, init);
         baseline.assigned(next, true);
         return next;
     }

@@ -65,6 +65,7 @@ public final class ClusterNode {
     private final SplittableRandom random;
     private final Consumer<Throwable> onFailure;
     private final TaskQueue operator;
+    private final SimZeroCopy zeroCopy;
 
     private final Map<Path, Uuid> directoryIds = new HashMap<>();
     private final DuplicateReplicas duplicates = new DuplicateReplicas(this);
@@ -110,6 +111,7 @@ public final class ClusterNode {
         this.machine = machine;
         this.config = config;
         this.random = random;
+        this.zeroCopy = new SimZeroCopy(machine.disk());
         this.memory = new RequestMemory(machine.clock());
     }
 
@@ -206,6 +208,11 @@ public final class ClusterNode {
         taskWrapper = wrapper;
     }
 
+    /// Makes the records of later fetch responses refer to the page cache until they are read.
+    public void enableZeroCopy() {
+        zeroCopy.enable();
+    }
+
     /// Shows the frames of each later connection to a filter from `filters`.
     public void observe(Function<ListenerRole, FrameFilter> filters) {
         Function<ListenerRole, FrameFilter> earlier = observers;
@@ -271,7 +278,7 @@ public final class ClusterNode {
                             machine.clock(),
                             taskWrapper.apply(process),
                             machine.disk().mount(),
-                            SimNodeNetwork.on(machine, memory, this::newFilter),
+                            SimNodeNetwork.on(machine, memory, zeroCopy, this::newFilter),
                             random.split(),
                             supportedFeatures(),
                             (store == null

@@ -84,6 +84,10 @@ public final class ClusterSetup {
         return this;
     }
 
+    public boolean isShortRun() {
+        return speedup > 1;
+    }
+
     /// Adapts the time between two actions of a workload to the length of the run.
     public long scaledMs(long ms) {
         return ms / speedup;

@@ -30,7 +30,11 @@ final class SimConnection implements PeerEvents {
 
     /// The parts of a node that its connections share.
     record Shared(
-            RequestDispatcher dispatcher, ColdReads coldReads, RequestMemory frames, Clock clock) {}
+            RequestDispatcher dispatcher,
+            ColdReads coldReads,
+            RequestMemory frames,
+            SimZeroCopy zeroCopy,
+            Clock clock) {}
 
     SimConnection(
             PeerConnection connection, ConnectionState state, FrameFilter filter, Shared shared) {
@@ -64,7 +68,8 @@ final class SimConnection implements PeerEvents {
                                 socket.buffer()
                                         .announce(
                                                 response.sizeBytes(),
-                                                role() == ListenerRole.BROKER));
+                                                role() == ListenerRole.BROKER,
+                                                shared.zeroCopy().send(response)));
         this.pipeline =
                 new RequestPipeline<>(
                         new RequestPipeline.Parts<>(

@@ -58,13 +58,16 @@ final class SimNodeNetwork implements NodeNetwork {
     ///
     /// @param filters creates the filter of each connection
     static Opener on(
-            SimMachine machine, RequestMemory memory, Function<ListenerRole, FrameFilter> filters) {
+            SimMachine machine,
+            RequestMemory memory,
+            SimZeroCopy zeroCopy,
+            Function<ListenerRole, FrameFilter> filters) {
         return (_, _, listeners, dispatcher, coldReads, clock) ->
                 new SimNodeNetwork(
                         machine,
                         filters,
                         listeners,
-                        new SimConnection.Shared(dispatcher, coldReads, memory, clock));
+                        new SimConnection.Shared(dispatcher, coldReads, memory, zeroCopy, clock));
     }
 
     private final class Acceptor implements SimAcceptor {

@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation.planted;
 
 import dev.odradek.broker.simulation.ClusterRun;
 import dev.odradek.broker.simulation.cluster.Preset;
+import dev.odradek.broker.simulation.cluster.Recipe;
 import dev.odradek.broker.simulation.cluster.Scenario;
 import dev.odradek.broker.simulation.cluster.Trait;
 import dev.odradek.broker.simulation.scripted.EvacuationSpeedTest;
@@ -14,11 +15,16 @@ import java.util.List;
 class PlantedClusterBugsTest extends PlantedBugSuite {
     private static final int MAX_BROKERS = 3;
     private static final int MAX_SEEDS = 100;
+    private static final int MAX_SHORT_SEEDS = 1_000;
     private static final int MAX_BALANCER_SEEDS = 300;
 
     @Override
     protected List<Simulation> simulations() {
         return List.of(
+                new Simulation(
+                        seed -> new ClusterRun(new Recipe(Preset.DEFAULT, seed)).run(),
+                        MAX_SHORT_SEEDS,
+                        PlantedRevertedFixes.ALL),
                 cluster(Preset.PLAIN, PlantedClusterBugs.ALL),
                 cluster(Preset.LOSSES, PlantedClusterBugs.UNDER_FREQUENT_FAULTS),
                 cluster(
@@ -77,11 +83,6 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         PlantedClusterBugsTest::demotesUnderAcksOne,
                         MAX_SEEDS,
                         PlantedHandoverBugsTest.IN_DEMOTIONS),
-                cluster(
-                        Preset.LOSSES,
-                        PlantedHandoverBugsTest.IN_SHUTDOWNS,
-                        Trait.ACKS_ONE,
-                        Trait.DISTURBED_SHUTDOWNS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.WITH_TWO_LOG_DIRS, Trait.TWO_LOG_DIRS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.IN_CALM_CLUSTERS, Trait.CALM));
     }

@@ -142,7 +142,8 @@ final class PlantedGroupBugs {
                             .plantedBy(dropCall(RECONCILIATION, "advance", "mayOwnAny"))
                             .foundBy(GroupHistory.ONE_OWNER, 3, LONG),
                     bug(MOVED_COORDINATORS, "CLASSIC_SESSIONS_EXPIRE_AT_FAILOVER")
-                            .describedAs("KAFKA-12890: a new coordinator expires all classic members")
+                            .describedAs(
+                                    "KAFKA-12890: a new coordinator expires all classic members")
                             .plantedBy(
                                     replaceCall(
                                             "groups.classic.ClassicProtocol",

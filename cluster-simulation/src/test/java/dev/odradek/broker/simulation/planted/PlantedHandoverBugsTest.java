@@ -19,7 +19,8 @@ import java.util.List;
 class PlantedHandoverBugsTest extends PlantedBugSuite {
     private static final int SEEDS_MAX = 50;
     private static final String HANDOVER = "broker.partition.Handover";
-    private static final CodeEdit FORGETS_HOLD = dropLoad(HANDOVER, "begin", "registration");
+    static final CodeEdit FORGETS_HOLD = dropLoad(HANDOVER, "begin", "registration");
+    static final CodeEdit BEGINS_WITHOUT_HOLD = dropCall(HANDOVER, "begin", "holdIfUrgent");
     private static final CodeEdit DELAYS_HOLD = dropCall(HANDOVER, "holdIfUrgent", "isUrgent");
     private static final CodeEdit DEMOTES_AT_ONCE =
             dropCall("controller.balance.slow.LeaderHandover", "takeAway", "defer");
@@ -28,14 +29,6 @@ class PlantedHandoverBugsTest extends PlantedBugSuite {
     private static final int FAULT = 8;
 
     /// Bugs for [PlantedClusterBugsTest], which show that whole clusters produce these faults too.
-    static final List<PlantedBug> IN_SHUTDOWNS =
-            List.of(
-                    bug(FAULT, "NEW_EPOCH_ENDS_HOLD_IN_CLUSTER")
-                            .describedAs(
-                                    "a reassignment during a controlled shutdown cancels the handover")
-                            .plantedBy(FORGETS_HOLD, dropCall(HANDOVER, "begin", "holdIfUrgent"))
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 362, SEARCH));
-
     static final List<PlantedBug> IN_DEMOTIONS =
             List.of(
                     bug(FAULT, "DEMOTED_WITHOUT_HANDOVER_IN_CLUSTER")
@@ -51,8 +44,7 @@ class PlantedHandoverBugsTest extends PlantedBugSuite {
                         bug(FAULT, "NEW_EPOCH_ENDS_HOLD")
                                 .describedAs(
                                         "a reassignment during a controlled shutdown cancels the handover")
-                                .plantedBy(
-                                        FORGETS_HOLD, dropCall(HANDOVER, "begin", "holdIfUrgent"))
+                                .plantedBy(FORGETS_HOLD, BEGINS_WITHOUT_HOLD)
                                 .foundBy(History.ACKNOWLEDGED_KEPT, 4, BUILD)),
                 schedule(
                         Cause.SHUTDOWN,

@@ -5,7 +5,8 @@ import dev.odradek.controller.decision.ReplicaLogs;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
-/// The faulty methods that [PlantedLossBugs] and [PlantedShareBugs] call instead of the correct ones.
+/// The faulty methods that [PlantedLossBugs] and [PlantedShareBugs] call instead of the correct
+/// ones.
 public final class PlantedLosses {
     private PlantedLosses() {}
 

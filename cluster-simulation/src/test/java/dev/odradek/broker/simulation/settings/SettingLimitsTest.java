@@ -82,7 +82,8 @@ class SettingLimitsTest extends SettingsFixture {
     private LongSupplier stepsMax = () -> STEPS_MAX;
 
     private static Stream<Setting<?>> effectiveSettings() {
-        return Stream.of(Scope.BROKER, Scope.TOPIC, Scope.GROUP).flatMap(SettingValues::effectiveIn);
+        return Stream.of(Scope.BROKER, Scope.TOPIC, Scope.GROUP)
+                .flatMap(SettingValues::effectiveIn);
     }
 
     static Stream<String> highestValues() {

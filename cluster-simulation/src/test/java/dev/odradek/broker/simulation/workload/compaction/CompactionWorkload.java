@@ -216,7 +216,8 @@ public final class CompactionWorkload implements Workload, RecordSink {
         // The balancer may have added a replica since the recovery.
         cluster.timeline.awaitPassing(CHECK_MS, this::checkRecovered);
         var committed = KeyValueLog.of(batches, durability());
-        keysRead.forEach((offset, key) -> committed.checkVisible(offset, key, PARTITION.toString()));
+        keysRead.forEach(
+                (offset, key) -> committed.checkVisible(offset, key, PARTITION.toString()));
         replicas()
                 .forEach((id, log) -> {
                     if (Exemption.ISR_CHANGE_LEARNED_LATE.appliesIf(

@@ -134,7 +134,8 @@ public final class KeyValueLog {
         Map<Long, Long> actual = copy.table();
         for (Entry each : visible.values()) {
             ViolationException.check(
-                    Objects.equals(expected.get(each.key), actual.get(each.key)) || isLost(each.key),
+                    Objects.equals(expected.get(each.key), actual.get(each.key))
+                            || isLost(each.key),
                     COMPACTION_KEEPS_LATEST,
                     "%s has value %x for key %d, but the latest committed value is %x",
                     name,

@@ -55,7 +55,6 @@ class GroupHistoriesTest {
         var outcomes = new ShareOutcomes("g:t-0", DELIVERIES_MAX);
         outcomes.markerAt(1);
 
-        DeadLetterHistory.NO_GAP.assertViolatedBy(
-                () -> outcomes.deadLetterRead(1, DELIVERIES_MAX));
+        DeadLetterHistory.NO_GAP.assertViolatedBy(() -> outcomes.deadLetterRead(1, DELIVERIES_MAX));
     }
 }

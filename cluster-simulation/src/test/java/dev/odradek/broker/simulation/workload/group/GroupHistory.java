@@ -58,8 +58,8 @@ public final class GroupHistory {
     }
 
     /// Records that the newest coordinator does not know a member, although neither its session nor
-    /// its rebalance timeout can have passed. [#checkRemovals] reports it, so that a bug is reported
-    /// by its effect on partitions and offsets if it has one.
+    /// its rebalance timeout can have passed. [#checkRemovals] reports it, so that a bug is
+    /// reported by its effect on partitions and offsets if it has one.
     void removedEarly(Object member, long nowMs) {
         if (needlessRemoval == null) {
             needlessRemoval = "%s is unknown at %d ms".formatted(member, nowMs);

@@ -200,7 +200,11 @@ final class GroupWork {
             }
             return application == null
                     ? history.isSettled(partitions)
-                    : history.isSettled(application.partitions()) && application.hasStandbys(config.get(StreamsGroupSettings.GROUP_STREAMS_NUM_STANDBY_REPLICAS));
+                    : history.isSettled(application.partitions())
+                            && application.hasStandbys(
+                                    config.get(
+                                            StreamsGroupSettings
+                                                    .GROUP_STREAMS_NUM_STANDBY_REPLICAS));
         }
 
         void join() {

@@ -47,7 +47,8 @@ final class ShareGroupHistory {
     }
 
     /// @param written receives the records that members read, and knows which records exist
-    ShareGroupHistory(String groupId, BrokerConfig config, History written, Leaders leaders, Bounds bounds) {
+    ShareGroupHistory(
+            String groupId, BrokerConfig config, History written, Leaders leaders, Bounds bounds) {
         this.groupId = groupId;
         this.lockMs = config.get(ShareGroupSettings.GROUP_SHARE_RECORD_LOCK_DURATION_MS);
         this.deliveriesMax = config.get(ShareGroupSettings.GROUP_SHARE_DELIVERY_COUNT_LIMIT);
@@ -58,12 +59,7 @@ final class ShareGroupHistory {
 
     ShareHistory of(TopicPartition partition) {
         return partitions.computeIfAbsent(
-                partition,
-                _ ->
-                        new ShareHistory(
-                                groupId + ":" + partition,
-                                lockMs,
-                                deliveriesMax));
+                partition, _ -> new ShareHistory(groupId + ":" + partition, lockMs, deliveriesMax));
     }
 
     ShareOutcomes outcomes(TopicPartition partition) {

@@ -124,7 +124,12 @@ public final class ShareWorkload implements Workload {
                     }
                 };
         var history =
-                new ShareGroupHistory(groupId, cluster.setup.brokerConfig(), topics.history, cluster.state::leaderEpoch, bounds);
+                new ShareGroupHistory(
+                        groupId,
+                        cluster.setup.brokerConfig(),
+                        topics.history,
+                        cluster.state::leaderEpoch,
+                        bounds);
         histories.add(history);
         cluster.durability.onDiscard(
                 (partition, offset) -> history.deletedBefore(partition.name, offset));

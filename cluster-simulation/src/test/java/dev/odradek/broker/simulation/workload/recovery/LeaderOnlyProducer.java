@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation.workload.recovery;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.simulation.client.ClientBatch;
 import dev.odradek.broker.simulation.client.ClusterClient;
@@ -7,6 +8,7 @@ import dev.odradek.broker.simulation.cluster.RecoveryEvent;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.cluster.Topics;
 import dev.odradek.broker.simulation.invariant.History;
+import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
@@ -48,6 +50,16 @@ final class LeaderOnlyProducer {
         client.loop().execute(() -> write(partition, records));
     }
 
+    /// Writes one record to a broker, without waiting for metadata to name it as the leader.
+    void writeTo(int brokerId, TopicPartition partition) {
+        client.loop()
+                .execute(() -> {
+                    if (!isStopped) {
+                        send(ClusterPlan.brokerAddress(brokerId), partition, () -> {});
+                    }
+                });
+    }
+
     void end() {
         isStopped = true;
     }
@@ -82,11 +94,15 @@ final class LeaderOnlyProducer {
             client.refresh();
             return;
         }
+        send(leader.address(), partition, () -> write(partition, count - 1));
+    }
+
+    private void send(PeerAddress broker, TopicPartition partition, Runnable onAcknowledged) {
         long value = History.value(NUMBER, nextNumber++);
         topics.history.sending(partition, value);
         inFlight++;
         client.send(
-                leader.address(),
+                broker,
                 Apis.PRODUCE,
                 _ ->
                         new ClientBatch(null, -1, (short) -1, -1, value, 1)
@@ -106,7 +122,7 @@ final class LeaderOnlyProducer {
                             cluster.events.count(RecoveryEvent.LEADER_ONLY_ACKNOWLEDGED);
                             topics.history.acknowledgedByLeader(
                                     partition, value, result.baseOffset());
-                            write(partition, count - 1);
+                            onAcknowledged.run();
                             return;
                         }
                     }

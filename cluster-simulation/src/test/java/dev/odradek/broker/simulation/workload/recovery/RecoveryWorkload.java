@@ -30,6 +30,7 @@ public final class RecoveryWorkload implements Workload {
     private final @Nullable LeaderOnlyProducer producer;
     private final boolean actsDuringFaults;
     private final boolean disturbsShutdowns;
+    private final boolean hasRivalLeaders;
     private boolean hasLost;
 
     public RecoveryWorkload(SimCluster cluster, Topics topics, Scenario scenario) {
@@ -42,6 +43,7 @@ public final class RecoveryWorkload implements Workload {
         this.producer =
                 scenario.has(Trait.ACKS_ONE) ? new LeaderOnlyProducer(cluster, topics) : null;
         this.disturbsShutdowns = scenario.has(Trait.DISTURBED_SHUTDOWNS);
+        this.hasRivalLeaders = scenario.has(Trait.RIVAL_LEADERS);
         this.actsDuringFaults = !scenario.has(Trait.CALM) && cluster.newRandom().nextBoolean();
         cluster.ledger
                 .durability()
@@ -58,6 +60,9 @@ public final class RecoveryWorkload implements Workload {
             producer.begin();
             if (disturbsShutdowns) {
                 new DisturbedShutdowns(cluster, topics, producer).scheduleNext();
+            }
+            if (hasRivalLeaders) {
+                new RivalLeaders(cluster, topics, producer).scheduleNext();
             }
         }
         if (actsDuringFaults) {

@@ -232,7 +232,8 @@ final class TierLedger {
                 partition.onAppend(log);
             }
         }
-        if (log.logEndOffset() > seen.logEnd && !partition.branches.includes(log, log.logEndOffset())) {
+        if (log.logEndOffset() > seen.logEnd
+                && !partition.branches.includes(log, log.logEndOffset())) {
             ReplicaFiles.scan(
                     replica.node().machine.disk(),
                     log,
