@@ -1,5 +1,7 @@
 package dev.odradek.log.compact;
 
+import dev.odradek.base.check.Invariant;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -25,6 +27,7 @@ final class OffsetMap implements AutoCloseable {
     /// @param slotCount at least `entriesMax + 1`
     /// @param entriesMax the maximum number of keys
     OffsetMap(long slotCount, long entriesMax) {
+        Invariant.check(slotCount > entriesMax, "a search needs an empty slot to end at");
         this.slotCount = slotCount;
         this.entriesMax = entriesMax;
         this.slots = arena.allocate(slotCount * SLOT_BYTES, Long.BYTES);
@@ -33,7 +36,7 @@ final class OffsetMap implements AutoCloseable {
     /// Creates a map that is sized for the expected keys, within a memory limit.
     ///
     /// @param memoryBytes the memory limit
-    /// @param loadFactor the maximum fraction of occupied slots
+    /// @param loadFactor the maximum fraction of occupied slots; one slot always stays empty
     /// @param keysMax an upper bound on the number of keys
     static OffsetMap within(long memoryBytes, double loadFactor, long keysMax) {
         long slotsMax = Math.min(memoryBytes, Integer.MAX_VALUE) / SLOT_BYTES;
@@ -42,8 +45,8 @@ final class OffsetMap implements AutoCloseable {
             entriesMax = slotsMax - 1;
         }
         if (keysMax < entriesMax) {
-            return new OffsetMap(
-                    Math.min(slotsMax, (long) (keysMax / loadFactor) + 2), Math.max(1, keysMax));
+            long slots = (long) (keysMax / Math.min(1, loadFactor)) + 2;
+            return new OffsetMap(Math.min(slotsMax, slots), Math.max(1, keysMax));
         }
         return new OffsetMap(Math.max(2, slotsMax), Math.max(1, entriesMax));
     }

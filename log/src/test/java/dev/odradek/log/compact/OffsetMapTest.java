@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.util.HashMap;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 
 final class OffsetMapTest {
     private final KeyHash hash = new KeyHash(1, 2);
@@ -47,6 +51,20 @@ final class OffsetMapTest {
 
             assertThat(map.get(hashOf(5))).isZero();
             assertThat(map.get(hashOf(6))).isEqualTo(-1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {-1, 0, 0.001, 1, 1.01, 2, Double.POSITIVE_INFINITY, Double.NaN})
+    void fullMapHasAnEmptySlotWithAnyLoadFactor(double loadFactor) {
+        for (long keysMax : new long[] {0, 1, 100, 999, 1_000, Long.MAX_VALUE}) {
+            try (var map = OffsetMap.within(24 * 1_000, loadFactor, keysMax)) {
+                while (!map.isFull()) {
+                    map.put(hashOf(map.size()), map.size());
+                    assertThat(map.utilization()).isLessThan(1);
+                }
+                assertThat(map.get(hashOf(-1))).isEqualTo(-1);
+            }
         }
     }
 
