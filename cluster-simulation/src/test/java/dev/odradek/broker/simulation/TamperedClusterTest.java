@@ -11,7 +11,7 @@ import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.invariant.DeletedPrefix;
 import dev.odradek.broker.simulation.invariant.History;
 import dev.odradek.broker.simulation.invariant.Lineage;
-import dev.odradek.broker.simulation.invariant.LogTail;
+import dev.odradek.broker.simulation.invariant.ReplicaTail;
 import dev.odradek.broker.simulation.invariant.ReplicationLedger;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterPlan;
@@ -30,15 +30,18 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import dev.odradek.wire.record.RecordBatchBuilder;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /// Changes the state of a healthy cluster behind its brokers' backs. The checks must notice.
 class TamperedClusterTest {
@@ -160,7 +163,7 @@ class TamperedClusterTest {
                     append(logOf(FOLLOWER), RECORDS);
                 });
 
-        LogTail.NO_NEEDLESS_TRUNCATION.assertViolatedBy(
+        ReplicaTail.NO_NEEDLESS_TRUNCATION.assertViolatedBy(
                 () -> tamper(FOLLOWER, log -> log.truncateTo(RECORDS)));
     }
 

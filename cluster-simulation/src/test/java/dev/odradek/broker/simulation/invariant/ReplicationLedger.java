@@ -16,6 +16,9 @@ import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.Uuid;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -24,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Checks the replication invariants. After each step it inspects the node that has run, and fully
 /// checks only the replicas that have changed. After a loss that [Durability] permits, it continues
@@ -57,7 +59,7 @@ public final class ReplicationLedger {
     /// The state of a node at its last inspection.
     private static final class NodeObservation {
         private final Map<Partition, ReplicaObservation> replicas = new IdentityHashMap<>();
-        private final Map<PartitionDurability, LogTail> tails = new IdentityHashMap<>();
+        private final Map<PartitionDurability, ReplicaTail> tails = new IdentityHashMap<>();
         private @Nullable SimProcess process;
         private long steps;
         private int powerCuts;
@@ -68,7 +70,7 @@ public final class ReplicationLedger {
     /// The state of a replica at its last inspection.
     private static final class ReplicaObservation {
         private final PartitionDurability known;
-        private final LogTail tail;
+        private final ReplicaTail tail;
         private long logStart;
         private long localStart;
         private long logEnd;
@@ -86,7 +88,7 @@ public final class ReplicationLedger {
         // flushes.
         private boolean logsOpened;
 
-        ReplicaObservation(PartitionDurability known, LogTail tail) {
+        ReplicaObservation(PartitionDurability known, ReplicaTail tail) {
             this.known = known;
             this.tail = tail;
         }
@@ -136,7 +138,7 @@ public final class ReplicationLedger {
         if (!process.equals(seen.process)) {
             seen.process = process;
             seen.replicas.clear();
-            seen.tails.values().forEach(LogTail::onProcessStart);
+            seen.tails.values().forEach(ReplicaTail::onProcessStart);
         } else if (seen.hasEnded || (seen.steps == process.steps() && !process.hasEnded())) {
             return;
         }
@@ -160,9 +162,9 @@ public final class ReplicationLedger {
         ReplicaObservation seen = observed.replicas.get(partition);
         if (seen == null) {
             PartitionDurability known = durability.of(partition);
-            LogTail tail =
+            ReplicaTail tail =
                     observed.tails.computeIfAbsent(
-                            known, _ -> new LogTail(node, known, partition.log()));
+                            known, _ -> new ReplicaTail(node, known, partition.log()));
             seen = new ReplicaObservation(known, tail);
             observed.replicas.put(partition, seen);
         }

@@ -8,11 +8,12 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.simulation.invariant.History;
-import dev.odradek.broker.simulation.invariant.LogTail;
+import dev.odradek.broker.simulation.invariant.ReplicaTail;
 import dev.odradek.broker.simulation.invariant.ReplicationLedger;
 import dev.odradek.broker.simulation.node.Timeline;
 import dev.odradek.sim.planted.CodeEdit;
 import dev.odradek.sim.planted.PlantedBug;
+
 import java.util.List;
 
 /// Bugs in replication and idempotence, for simulated clusters with plain clients.
@@ -28,7 +29,7 @@ final class PlantedClusterBugs {
                                             "<init>",
                                             "topicId",
                                             "broker.replica.PlantedReplica#truncatedToHighWatermark"))
-                            .foundBy(LogTail.NO_NEEDLESS_TRUNCATION, 4, BUILD),
+                            .foundBy(ReplicaTail.NO_NEEDLESS_TRUNCATION, 4, BUILD),
                     bug(1, "RECOVERED_TO_THE_HIGH_WATERMARK")
                             .describedAs(
                                     "a broker drops the records after its checkpointed high watermark when it starts")
@@ -38,7 +39,7 @@ final class PlantedClusterBugs {
                                             "loadOne",
                                             "highWatermark",
                                             "log.PlantedLog#truncateAndCommit"))
-                            .foundBy(LogTail.NO_NEEDLESS_TRUNCATION, 1, LONG),
+                            .foundBy(ReplicaTail.NO_NEEDLESS_TRUNCATION, 1, LONG),
                     bug(2, "FOREIGN_EPOCH_TRUSTED")
                             .describedAs(
                                     "KIP-279: a follower keeps its end of an epoch that the leader never had")

@@ -8,13 +8,14 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /// The end of one broker's copy of a partition, across its processes.
-public final class LogTail {
+public final class ReplicaTail {
     /// Neither replication nor recovery removes a record from the end of a log if the leader has
     /// that record too. Recovery is measured against the intact batches that it finds.
     public static final NamedInvariant NO_NEEDLESS_TRUNCATION =
@@ -28,9 +29,10 @@ public final class LogTail {
     private LeaderEpochs epochs = LeaderEpochs.EMPTY;
     private long localStart;
     private long end;
+    // The leader epoch that the replica had when its end last changed.
     private int leaderEpoch;
 
-    LogTail(ClusterNode node, PartitionDurability known, PartitionLog log) {
+    ReplicaTail(ClusterNode node, PartitionDurability known, PartitionLog log) {
         this.node = node;
         this.known = known;
         this.log = log;
@@ -53,19 +55,23 @@ public final class LogTail {
         } else if (current.logEndOffset() > end) {
             known.exposure.onLogEnd(node.id, current.logEndOffset());
         }
+        if (current.logEndOffset() != end) {
+            leaderEpoch = currentEpoch;
+        }
         log = current;
         epochs = current.epochs();
         localStart = current.localStartOffset();
         end = current.logEndOffset();
-        leaderEpoch = currentEpoch;
     }
 
     private void checkTruncation(PartitionLog current, int currentEpoch) {
         long newEnd = current.logEndOffset();
-        // One step can include a truncation and a leader change.
+        // A truncation takes time, during which the replica can learn of further leaders.
         List<Lineage.Term> leaders =
-                Stream.of(leaderEpoch, currentEpoch)
-                        .map(known.lineage::term)
+                IntStream.rangeClosed(
+                                Math.min(leaderEpoch, currentEpoch),
+                                Math.max(leaderEpoch, currentEpoch))
+                        .mapToObj(known.lineage::term)
                         .filter(Objects::nonNull)
                         .toList();
         ViolationException.check(
