@@ -3,6 +3,9 @@ package dev.odradek.sim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -11,7 +14,8 @@ import java.util.function.Supplier;
 /// Runs a simulation with consecutive seeds on all processors, for `bin/odradek-simulate.sh`. It
 /// stops at the first failure, unless `-Dall=true` is set.
 public final class SeedSweep {
-    private static final Duration HANG = Duration.ofMinutes(5);
+    private static final Duration SEED_LIMIT = Duration.ofMinutes(5);
+    private static final Duration POLL = Duration.ofMillis(100);
 
     private final boolean continuesAfterFailure = Boolean.getBoolean("all");
     private final long startNanos = System.nanoTime();
@@ -22,10 +26,20 @@ public final class SeedSweep {
     private final long first;
     private final long countMax;
     private final long nanosMax;
+    private final Duration seedLimit;
+    private final Map<Thread, RunningSeed> running = new ConcurrentHashMap<>();
+
+    private record RunningSeed(long seed, long startNanos) {}
 
     /// @param extent a number of seeds such as `1000`, or a duration such as `90s`, `10m` or `2h`,
     ///   after which no further seed is started
     public SeedSweep(long first, String extent) {
+        this(first, extent, SEED_LIMIT);
+    }
+
+    /// @param seedLimit the time after which a seed fails if it has not ended
+    SeedSweep(long first, String extent, Duration seedLimit) {
+        this.seedLimit = seedLimit;
         boolean isCount = extent.matches("\\d+");
         this.first = first;
         this.countMax = isCount ? Long.parseLong(extent) : Long.MAX_VALUE;
@@ -50,10 +64,11 @@ public final class SeedSweep {
             throws InterruptedException {
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-            workers.add(Thread.ofPlatform().start(() -> work(simulation, command)));
+            workers.add(Thread.ofPlatform().daemon().start(() -> work(simulation, command)));
         }
-        for (Thread worker : workers) {
-            await(worker);
+        while (!workers.isEmpty()) {
+            var _ = workers.getFirst().join(POLL);
+            workers.removeIf(worker -> !worker.isAlive() || abandonIfStuck(worker));
         }
         if (finished.get() > 1 && (continuesAfterFailure || failures.get() == 0)) {
             exemptions.lines().forEach(System.out::println);
@@ -73,13 +88,17 @@ public final class SeedSweep {
         return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    /// Waits for a worker, and reports a seed that does not end.
-    private static void await(Thread worker) throws InterruptedException {
-        for (String seed = worker.getName(); !worker.join(HANG); seed = worker.getName()) {
-            if (seed.equals(worker.getName())) {
-                System.out.printf("%s has run for more than %d minutes%n", seed, HANG.toMinutes());
-            }
+    /// Fails a seed that does not end. Its thread cannot be stopped, and runs until the JVM exits.
+    private boolean abandonIfStuck(Thread worker) {
+        RunningSeed current = running.get(worker);
+        if (current == null || System.nanoTime() - current.startNanos < seedLimit.toNanos()) {
+            return false;
         }
+        var failure = new TimeoutException("still running after " + seedLimit.toSeconds() + " s");
+        failure.setStackTrace(worker.getStackTrace());
+        report(current.seed, failure, true);
+        finished.incrementAndGet();
+        return true;
     }
 
     private void work(LongConsumer simulation, LongFunction<String> command) {
@@ -90,21 +109,29 @@ public final class SeedSweep {
                 return;
             }
             long seed = first + index;
-            Thread.currentThread().setName("Seed " + seed);
             try {
-                exemptions.run(() -> simulation.accept(seed));
+                runWatched(simulation, seed);
             } catch (Throwable e) {
-                report(seed, e);
+                report(seed, e, !continuesAfterFailure);
                 System.out.printf("Repeat seed %d with: %s%n", seed, command.apply(seed));
             }
             finished.incrementAndGet();
         }
     }
 
-    private synchronized void report(long seed, Throwable failure) {
+    private void runWatched(LongConsumer simulation, long seed) {
+        running.put(Thread.currentThread(), new RunningSeed(seed, System.nanoTime()));
+        try {
+            exemptions.run(() -> simulation.accept(seed));
+        } finally {
+            running.remove(Thread.currentThread());
+        }
+    }
+
+    private synchronized void report(long seed, Throwable failure, boolean printsStack) {
         failures.incrementAndGet();
         System.out.printf("Seed %d: %s%n", seed, failure);
-        if (!continuesAfterFailure) {
+        if (printsStack) {
             failure.printStackTrace(System.out);
         }
     }

@@ -2,10 +2,13 @@ package dev.odradek.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 
 @Timeout(60)
 class SeedSweepTest {
@@ -25,6 +28,16 @@ class SeedSweepTest {
         assertThat(new SeedSweep(1, "0.1s").run(_ -> {}, Long::toString)).isTrue();
 
         assertThat(System.nanoTime() - startNanos).isGreaterThanOrEqualTo(100_000_000);
+    }
+
+    @Test
+    void failsASeedThatDoesNotEnd() throws InterruptedException {
+        var release = new Semaphore(0);
+        var sweep = new SeedSweep(7, "1", Duration.ofMillis(1));
+
+        assertThat(sweep.run(_ -> release.acquireUninterruptibly(), Long::toString)).isFalse();
+
+        release.release();
     }
 
     @Test
