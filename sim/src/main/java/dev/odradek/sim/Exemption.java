@@ -125,6 +125,11 @@ public enum Exemption {
             "A sequence error or a gap in the log after a producer's batch that was damaged on the leader that responded, or for the retry of that batch",
             "A leader whose recovery has skipped that batch lacks its sequence until the repair, as damage.md states"),
 
+    WRONG_BASE_OFFSET_SERVED(
+            "NoOffsetSkipped",
+            "A batch whose base offset was damaged on the leader; the consumer fetches it again",
+            "As in Kafka, a broker sends records without reading them, as damage.md states"),
+
     RETRIED_BATCH_OUTRUN(
             "SequencesGapless",
             "A sequence error for a retried batch after the producer has sent ten later ones",

@@ -18,9 +18,11 @@ import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Reads a partition from the beginning, and reports a violation if offsets are skipped, or records
 /// that it has read are truncated. It continues at the log start after a deletion or a permitted
@@ -189,7 +191,7 @@ public final class PartitionReader {
     private boolean readBatches(BatchScanner scanner, AbortFilter filter) {
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
-            if (!batch.isCrcValid()) {
+            if (!batch.isCrcValid() || hasDamagedBaseOffset(batch)) {
                 return false;
             }
             ViolationException.check(
@@ -210,6 +212,14 @@ public final class PartitionReader {
             lastEpoch = batch.partitionLeaderEpoch();
         }
         return scanner.end() != BatchScanner.End.MALFORMED;
+    }
+
+    /// The simulation damages only the high bits of a base offset, so the low ones tell the batch.
+    private boolean hasDamagedBaseOffset(RecordBatchView batch) {
+        long written = (int) batch.baseOffset();
+        return Exemption.WRONG_BASE_OFFSET_SERVED.appliesIf(
+                written != batch.baseOffset()
+                        && missing.wasDamagedOnLeader(partition, offset -> offset == written));
     }
 
     private void read(RecordBatchView batch) {

@@ -1,17 +1,21 @@
 package dev.odradek.broker.simulation.cluster;
 
+import static dev.odradek.broker.config.table.CleanerSettings.LOG_CLEANER_MAX_COMPACTION_LAG_MS;
+import static dev.odradek.broker.config.table.CleanerSettings.LOG_CLEANER_MIN_COMPACTION_LAG_MS;
 import static dev.odradek.broker.config.table.NodeSettings.BROKER_HEARTBEAT_INTERVAL_MS;
 import static dev.odradek.broker.config.table.NodeSettings.BROKER_SESSION_TIMEOUT_MS;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.Setting;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Leaves some settings out of the [DrawnSettings], or narrows their values.
 ///
@@ -142,6 +146,12 @@ record SettingRestriction(
                                     2L * config.get(BROKER_HEARTBEAT_INTERVAL_MS)
                                             <= config.get(BROKER_SESSION_TIMEOUT_MS),
                             "a broker would be fenced between two heartbeats"),
+                    require(
+                            "log\\.cleaner\\.(min|max)\\.compaction\\.lag\\.ms",
+                            config ->
+                                    config.get(LOG_CLEANER_MIN_COMPACTION_LAG_MS)
+                                            <= config.get(LOG_CLEANER_MAX_COMPACTION_LAG_MS),
+                            "as in Kafka, no topic could be created"),
 
                     // Values that make a seed expensive.
                     restrict(
