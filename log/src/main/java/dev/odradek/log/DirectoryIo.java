@@ -5,12 +5,14 @@ import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// The threads and the health of one log directory. A slow or stalled disk blocks only the threads
 /// of its own directory, and `DiskThresholds` limits how long others wait for them.
@@ -73,6 +75,10 @@ public final class DirectoryIo implements LogScheduler, AutoCloseable {
         void onUnflushedData(PartitionLog log);
 
         boolean isBehind();
+
+        /// Like [#isBehind], but false with a flush window of 0, which makes every append wait
+        /// however idle the disk is.
+        boolean isOverloaded();
     }
 
     /// @param directory one of `logDirs`
@@ -171,6 +177,11 @@ public final class DirectoryIo implements LogScheduler, AutoCloseable {
     @Override
     public boolean isBehind() {
         return Objects.requireNonNull(flusher).isBehind();
+    }
+
+    /// Whether appends are being slowed because the disk cannot keep up with their flushes.
+    public boolean isOverloaded() {
+        return Objects.requireNonNull(flusher).isOverloaded();
     }
 
     public void setDamageListener(DamageListener listener) {

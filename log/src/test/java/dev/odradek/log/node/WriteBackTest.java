@@ -1,6 +1,7 @@
 package dev.odradek.log.node;
 
 import static dev.odradek.log.Batches.batch;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.FlushConfig;
@@ -12,12 +13,16 @@ import dev.odradek.sim.DiskError;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /// Tests the background flush of data that no caller waits for.
 @SuppressWarnings("NullAway.Init") // JUnit calls start()
@@ -229,6 +234,17 @@ final class WriteBackTest {
         node.writeBack().round();
         append(log);
         assertThat(log.awaitsFlush(4)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "1000, true"})
+    void waitingAppendsMeanOverloadOnlyWithAWindow(long lengthMs, boolean isOverloaded) {
+        bootWith(new FlushWindow(lengthMs, true));
+        append(logs(1).getFirst());
+        node.tasks.runForMs(2_001);
+
+        assertThat(node.writeBack().isBehind()).isTrue();
+        assertThat(node.writeBack().isOverloaded()).isEqualTo(isOverloaded);
     }
 
     @Test
