@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import static dev.odradek.log.Batches.batch;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.node.TestNode;
@@ -10,18 +11,10 @@ import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentConfig;
+import dev.odradek.wire.record.RecordBatchView;
+
 import io.netty.buffer.ByteBuf;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.TreeSet;
+
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
@@ -34,6 +27,18 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Runs random operations of producers, some of which violate the protocol, against an Odradek log
 /// and an Apache Kafka log. Both must agree on the result of each append, the last stable offset,
@@ -276,7 +281,7 @@ final class ProducersAgreeWithKafkaTest {
     }
 
     private void append(ByteBuf records, AppendOrigin origin, int version) {
-        var batch = new dev.odradek.wire.record.RecordBatchView().wrap(records, 0);
+        var batch = new RecordBatchView().wrap(records, 0);
         long producer = batch.producerId();
         String producerAndEpoch = "%d epoch %d".formatted(producer, batch.producerEpoch());
         String batchDescription =
@@ -311,9 +316,32 @@ final class ProducersAgreeWithKafkaTest {
         VerificationGuard guard = guards.getOrDefault(producer, VerificationGuard.NONE);
         String actual = text(log.appendAsLeader(records, 0, origin, guard, version));
         trace.add("  " + expected);
-        if (!isDuplicateOnlyForOdradek(actual, producerAndEpoch, batchDescription, expected)) {
+        if (isDuplicateOnlyForKafka(batch, expected)) {
+            assertThat(actual)
+                    .as(this::describeTrace)
+                    .isIn("OUT_OF_ORDER_SEQUENCE_NUMBER", "INVALID_TXN_STATE");
+        } else if (!isDuplicateOnlyForOdradek(
+                actual, producerAndEpoch, batchDescription, expected)) {
             assertThat(actual).as(this::describeTrace).isEqualTo(expected);
         }
+    }
+
+    /// Returns whether Kafka has acknowledged a transactional batch as a duplicate, although the
+    /// original's transaction has ended, or the batch starts the sequence again much later.
+    private boolean isDuplicateOnlyForKafka(RecordBatchView batch, String expected) {
+        int at = expected.indexOf(" at ");
+        if (at < 0 || !batch.isTransactional()) {
+            return false;
+        }
+        long originalMs = Long.parseLong(expected.substring(at + " at ".length()));
+        if (batch.baseSequence() == 0 && batch.maxTimestamp() > originalMs + 1_000) {
+            return true;
+        }
+        long offset = Long.parseLong(expected.substring(0, expected.indexOf("..")));
+        return log.activeProducers().stream()
+                .filter(active -> active.producerId() == batch.producerId())
+                .mapToLong(ActiveProducer::transactionFirstOffset)
+                .noneMatch(firstOffset -> firstOffset >= 0 && firstOffset <= offset);
     }
 
     /// Returns whether only Odradek recognizes the batch as a duplicate. Kafka remembers a

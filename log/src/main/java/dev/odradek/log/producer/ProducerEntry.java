@@ -2,6 +2,7 @@ package dev.odradek.log.producer;
 
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
+
 import org.jspecify.annotations.Nullable;
 
 /// The state of one producer in a log. Source: Kafka 4.3.1 ProducerStateEntry.
@@ -11,6 +12,9 @@ public final class ProducerEntry {
     /// five newer batches can be appended, and the batch is retried again if the response to the
     /// retry is lost.
     static final int BATCHES_KEPT = 10;
+
+    /// How much newer the retry of a batch may be, because some clients set the timestamps again.
+    private static final long RETRY_NEWER_MS_MAX = 1_000;
 
     private final long producerId;
     // Oldest first. The array starts small, because most producers of a partition have one or two
@@ -122,18 +126,35 @@ public final class ProducerEntry {
         return batches[batchCount - 1];
     }
 
-    /// Returns the retained batch with exactly this epoch and sequence range, or null.
-    @Nullable SequenceRange duplicateOf(short batchEpoch, int firstSequence, int lastSequence) {
-        if (batchEpoch == epoch) {
+    /// Returns the retained batch that `retry` repeats, or null.
+    @Nullable SequenceRange duplicateOf(RecordBatchView retry) {
+        if (retry.producerEpoch() == epoch) {
             for (int i = 0; i < batchCount; i++) {
                 SequenceRange batch = batches[i];
-                if (batch.firstSequence() == firstSequence
-                        && batch.lastSequence() == lastSequence) {
+                if (batch.firstSequence() == retry.baseSequence()
+                        && batch.lastSequence() == retry.lastSequence()
+                        && !mayBeOfLaterProducer(retry, batch)) {
                     return batch;
                 }
             }
         }
         return null;
+    }
+
+    /// A coordinator that has lost records assigns epochs again, so a transactional batch with
+    /// known sequence numbers may come from a later producer. Acknowledging it as a duplicate, as
+    /// Kafka does, would drop its records. Rejecting a true retry only aborts its transaction.
+    ///
+    /// No producer retries a batch of an ended transaction. Within the open one, a later producer
+    /// starts at sequence 0, and its records have newer timestamps.
+    private boolean mayBeOfLaterProducer(RecordBatchView retry, SequenceRange original) {
+        boolean hasEnded =
+                transactionFirstOffset < 0 || original.lastOffset() < transactionFirstOffset;
+        boolean startsAgain =
+                retry.baseSequence() == 0
+                        && !retry.isLogAppendTime()
+                        && retry.maxTimestamp() - RETRY_NEWER_MS_MAX > original.timestampMs();
+        return retry.isTransactional() && (hasEnded || startsAgain);
     }
 
     void addBatch(short batchEpoch, SequenceRange batch) {

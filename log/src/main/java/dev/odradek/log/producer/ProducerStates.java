@@ -1,6 +1,7 @@
 package dev.odradek.log.producer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.log.index.AbortedTransaction;
@@ -9,7 +10,13 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
+
 import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -17,9 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The producer state of one log, its open transactions, and when to snapshot them. Source: Kafka
 /// 4.3.1 ProducerStateManager.
@@ -105,13 +109,7 @@ public final class ProducerStates {
             }
             if (origin == AppendOrigin.CLIENT) {
                 ProducerEntry known = producers.get(batch.producerId());
-                SequenceRange original =
-                        known == null
-                                ? null
-                                : known.duplicateOf(
-                                        batch.producerEpoch(),
-                                        batch.baseSequence(),
-                                        batch.lastSequence());
+                SequenceRange original = known == null ? null : known.duplicateOf(batch);
                 if (original != null) {
                     return new ProducerDecision.Duplicate(original);
                 }

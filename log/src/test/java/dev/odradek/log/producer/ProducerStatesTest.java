@@ -1,23 +1,29 @@
 package dev.odradek.log.producer;
 
 import static dev.odradek.log.Batches.batch;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.log.Batches;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.RecordBatchView;
+
 import io.netty.buffer.ByteBuf;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
+
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 @SuppressWarnings("NullAway") // JUnit sets the fields; a null value fails the test
 final class ProducerStatesTest {
@@ -82,6 +88,41 @@ final class ProducerStatesTest {
         states.complete(states.replay(marker));
         assertThat(continues(states, batch().producer(1, 0, 1).transactional())).isFalse();
         assertThat(continues(states, batch().producer(1, 0, 1))).isFalse();
+    }
+
+    @Test
+    void batchOfAnEndedTransactionIsNoLongerAcknowledgedAsDuplicate() {
+        ProducerStates states = states(false);
+        Supplier<ByteBuf> first = () -> batch().producer(1, 0, 0).transactional().of("a");
+        Supplier<ByteBuf> next = () -> batch().offset(2).producer(1, 0, 1).transactional().of("b");
+        append(states, first.get());
+        assertThat(append(states, first.get())).isInstanceOf(ProducerDecision.Duplicate.class);
+
+        ByteBuf marker = batch().offset(1).producer(1, 0, -1).marker(true, 0);
+        states.complete(states.replay(new RecordBatchView().wrap(marker, 0)));
+        assertRejected(append(states, first.get()), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+
+        append(states, next.get());
+        assertRejected(append(states, first.get()), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(append(states, next.get())).isInstanceOf(ProducerDecision.Duplicate.class);
+    }
+
+    @Test
+    void muchNewerFirstBatchOfATransactionalProducerIsNoDuplicate() {
+        ProducerStates states = states(false);
+        append(states, batch().at(5_000).producer(1, 0, 0).transactional().of("a"));
+        append(states, batch().at(5_000).offset(1).producer(1, 0, 1).transactional().of("b"));
+        append(states, batch().at(5_000).offset(2).producer(2, 0, 0).of("c"));
+
+        assertRejected(
+                append(states, batch().at(6_001).producer(1, 0, 0).transactional().of("x")),
+                ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(
+                        Stream.of(
+                                batch().at(6_000).producer(1, 0, 0).transactional().of("a"),
+                                batch().at(9_000).producer(1, 0, 1).transactional().of("b"),
+                                batch().at(9_000).producer(2, 0, 0).of("c")))
+                .allMatch(retry -> append(states, retry) instanceof ProducerDecision.Duplicate);
     }
 
     private static boolean continues(ProducerStates states, Batches next) {

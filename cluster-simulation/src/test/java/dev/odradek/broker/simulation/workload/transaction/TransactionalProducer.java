@@ -39,6 +39,10 @@ import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
 import dev.odradek.wire.message.TxnOffsetCommitResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +51,6 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /// A consume-transform-produce loop that behaves like Kafka's client. It runs one transaction after
 /// another until another producer takes over its transactional ID.
@@ -331,6 +334,9 @@ public final class TransactionalProducer {
         private final Map<TopicPartition, Integer> batchesLeft = new TreeMap<>();
         private boolean failed;
 
+        // Like Kafka's client, it keeps the timestamp of a batch when it retries.
+        private final Map<ClientBatch, Long> timestamps = new HashMap<>();
+
         Work(long inputFrom) {
             this.inputTo = inputFrom + random.nextLong(1, INPUT_MAX);
             this.transaction = history.begun(owner(), inputFrom, inputTo);
@@ -422,7 +428,11 @@ public final class TransactionalProducer {
             client.send(
                     leader.address(),
                     Apis.PRODUCE,
-                    _ -> batch.request(partition, client),
+                    _ ->
+                            batch.request(
+                                    partition,
+                                    client.topicId(partition.topic()),
+                                    timestamps.computeIfAbsent(batch, _ -> client.timestampMs())),
                     outcome -> {
                         if (outcome instanceof PeerOutcome.Responded<ProduceResponse> responded) {
                             var result =
