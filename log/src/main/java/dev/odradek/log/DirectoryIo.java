@@ -5,14 +5,12 @@ import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The threads and the health of one log directory. A slow or stalled disk blocks only the threads
 /// of its own directory, and `DiskThresholds` limits how long others wait for them.

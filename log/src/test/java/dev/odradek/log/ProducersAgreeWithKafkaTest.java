@@ -1,7 +1,6 @@
 package dev.odradek.log;
 
 import static dev.odradek.log.Batches.batch;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.node.TestNode;
@@ -12,9 +11,18 @@ import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentConfig;
 import dev.odradek.wire.record.RecordBatchView;
-
 import io.netty.buffer.ByteBuf;
-
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
@@ -27,18 +35,6 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /// Runs random operations of producers, some of which violate the protocol, against an Odradek log
 /// and an Apache Kafka log. Both must agree on the result of each append, the last stable offset,

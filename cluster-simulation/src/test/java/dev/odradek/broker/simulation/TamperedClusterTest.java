@@ -30,18 +30,15 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import dev.odradek.wire.record.RecordBatchBuilder;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /// Changes the state of a healthy cluster behind its brokers' backs. The checks must notice.
 class TamperedClusterTest {

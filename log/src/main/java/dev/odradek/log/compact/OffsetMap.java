@@ -1,7 +1,6 @@
 package dev.odradek.log.compact;
 
 import dev.odradek.base.check.Invariant;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -1,7 +1,6 @@
 package dev.odradek.log.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
@@ -13,15 +12,13 @@ import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Flushes logs in the background when no config requires a flush, so that a power failure loses
 /// only the records of the last flush window (see [AdaptiveWindow]) and the recovery point never

@@ -2,7 +2,6 @@ package dev.odradek.log.producer;
 
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
-
 import org.jspecify.annotations.Nullable;
 
 /// The state of one producer in a log. Source: Kafka 4.3.1 ProducerStateEntry.

@@ -1,7 +1,6 @@
 package dev.odradek.log.producer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.log.index.AbortedTransaction;
@@ -10,13 +9,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
-
 import io.netty.buffer.ByteBuf;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -24,6 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The producer state of one log, its open transactions, and when to snapshot them. Source: Kafka
 /// 4.3.1 ProducerStateManager.

@@ -8,7 +8,6 @@ import static dev.odradek.log.node.LogInvariant.FLUSHED_LOG_KEPT;
 import static dev.odradek.log.node.LogInvariant.LOOKUPS_MATCH;
 import static dev.odradek.log.node.LogInvariant.PRODUCERS_MATCH;
 import static dev.odradek.log.node.LogInvariant.RECOVERY_REPEATABLE;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.ActiveProducer;
@@ -35,18 +34,15 @@ import dev.odradek.sim.SimDisk;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.EndTxnMarker;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// A random schedule of operations on one log, generated from a seed: appends, rolls, flushes,
 /// truncations and deletions, with process crashes, power losses and disk failures at any call.

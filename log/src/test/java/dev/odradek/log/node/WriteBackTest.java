@@ -1,7 +1,6 @@
 package dev.odradek.log.node;
 
 import static dev.odradek.log.Batches.batch;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.FlushConfig;
@@ -13,16 +12,14 @@ import dev.odradek.sim.DiskError;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the background flush of data that no caller waits for.
 @SuppressWarnings("NullAway.Init") // JUnit calls start()

@@ -1,29 +1,25 @@
 package dev.odradek.log.producer;
 
 import static dev.odradek.log.Batches.batch;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.log.Batches;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.RecordBatchView;
-
 import io.netty.buffer.ByteBuf;
-
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
-import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.storage.internals.log.ProducerStateManager;
+import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @SuppressWarnings("NullAway") // JUnit sets the fields; a null value fails the test
 final class ProducerStatesTest {

@@ -1,24 +1,21 @@
 package dev.odradek.broker.repair;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.SegmentCheck;
 import dev.odradek.wire.TopicPartition;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads all files of one log directory from the device, once per interval, to find damage before a
 /// second copy has it too. Each broker takes the logs in another order, so the copies of a record

@@ -18,11 +18,9 @@ import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a partition from the beginning, and reports a violation if offsets are skipped, or records
 /// that it has read are truncated. It continues at the log start after a deletion or a permitted

@@ -7,15 +7,13 @@ import static dev.odradek.broker.config.table.NodeSettings.BROKER_SESSION_TIMEOU
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.Setting;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Leaves some settings out of the [DrawnSettings], or narrows their values.
 ///
@@ -113,6 +111,10 @@ record SettingRestriction(
                             ".*\\.bytes\\.per\\.second",
                             5_000,
                             "the logs must be copied and read in time"),
+                    atLeast(
+                            "controller\\.quorum\\.fetch\\.snapshot\\.max\\.bytes",
+                            200,
+                            "a download must end before its snapshot is deleted"),
                     atLeast("offset\\.metadata\\.max\\.bytes", 0, "a commit must fit"),
                     atLeast("group\\.(\\w+\\.)?max\\.size", 16, "all members must fit"),
                     atLeast("transaction\\.max\\.timeout\\.ms", 10_000, "producers request this"),

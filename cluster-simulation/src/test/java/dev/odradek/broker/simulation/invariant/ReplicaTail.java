@@ -8,7 +8,6 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

@@ -16,9 +16,6 @@ import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.Uuid;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -27,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the replication invariants. After each step it inspects the node that has run, and fully
 /// checks only the replicas that have changed. After a loss that [Durability] permits, it continues

@@ -13,7 +13,6 @@ import dev.odradek.broker.simulation.invariant.ReplicationLedger;
 import dev.odradek.broker.simulation.node.Timeline;
 import dev.odradek.sim.planted.CodeEdit;
 import dev.odradek.sim.planted.PlantedBug;
-
 import java.util.List;
 
 /// Bugs in replication and idempotence, for simulated clusters with plain clients.

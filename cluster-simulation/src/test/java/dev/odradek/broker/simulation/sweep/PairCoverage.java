@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /// Tracks which traits and faults have occurred in the same seed. Thread-safe.
 final class PairCoverage {
-    private final List<Enum<?>> all =
+    private final List<Enum<?>> known =
             Stream.<Enum<?>>concat(Stream.of(Trait.values()), Stream.of(FaultKind.values()))
                     .toList();
     private final Map<Enum<?>, Set<Enum<?>>> partners = new HashMap<>();
@@ -25,8 +25,14 @@ final class PairCoverage {
                 each -> partners.computeIfAbsent(each, _ -> new HashSet<>()).addAll(present));
     }
 
-    /// Returns a line for each trait or fault, with the later ones that it never met.
+    /// Returns the traits and faults that no seed has had.
+    synchronized List<Enum<?>> absent() {
+        return known.stream().filter(each -> !partners.containsKey(each)).toList();
+    }
+
+    /// Returns a line for each other trait or fault, with the later ones that it never met.
     synchronized List<String> missing() {
+        List<Enum<?>> all = known.stream().filter(partners::containsKey).toList();
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
             Set<Enum<?>> met = partners.getOrDefault(all.get(i), Set.of());

@@ -9,6 +9,15 @@ import org.junit.jupiter.api.Test;
 
 class PairCoverageTest {
     @Test
+    void reportsWhatNeverOccurredOnlyOnce() {
+        var pairs = new PairCoverage();
+        pairs.add(EnumSet.complementOf(EnumSet.of(Trait.TIERING)), EnumSet.allOf(FaultKind.class));
+
+        assertThat(pairs.absent()).containsExactly(Trait.TIERING);
+        assertThat(pairs.missing()).isEmpty();
+    }
+
+    @Test
     void reportsPairsThatNeverMet() {
         var pairs = new PairCoverage();
         pairs.add(EnumSet.complementOf(EnumSet.of(Trait.TIERING)), EnumSet.allOf(FaultKind.class));

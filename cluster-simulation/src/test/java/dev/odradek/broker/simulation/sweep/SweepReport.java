@@ -26,6 +26,7 @@ final class SweepReport {
     synchronized List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add("Reached: " + events);
+        lines.add("Never drawn: " + pairs.absent());
         pairs.missing().forEach(line -> lines.add("Never together: " + line));
         Moments.ALL.stream()
                 .sorted(Comparator.comparingLong(moments::strikes).reversed())
