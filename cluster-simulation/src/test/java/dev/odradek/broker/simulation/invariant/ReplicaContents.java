@@ -72,6 +72,7 @@ public final class ReplicaContents {
                         new Committed(
                                 partition.log().localStartOffset(), committed(partition.log()));
                 checkSequences(partition, content.batches());
+                TransactionEpochs.check(partition.topicPartition(), content.batches());
                 AbortIndexCheck.check(node, partition.log(), content.batches());
                 Committed other = known.putIfAbsent(partition.topicPartition(), content);
                 ViolationException.check(

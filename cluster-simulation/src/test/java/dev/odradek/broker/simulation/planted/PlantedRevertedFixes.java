@@ -9,7 +9,7 @@ import dev.odradek.broker.simulation.client.PartitionReader;
 import dev.odradek.broker.simulation.invariant.History;
 import dev.odradek.broker.simulation.invariant.ReplicaContents;
 import dev.odradek.broker.simulation.invariant.ReplicationLedger;
-import dev.odradek.broker.simulation.invariant.TransactionHistory;
+import dev.odradek.broker.simulation.invariant.TransactionEpochs;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
@@ -23,7 +23,7 @@ final class PlantedRevertedFixes {
                             .describedAs(
                                     "after a power cut, a leader adds a later epoch to an open transaction")
                             .plantedBy(PlantedTransactionBugs.NO_WRITE_WAITS)
-                            .foundBy(TransactionHistory.ABORTED_UNREAD, 1, SEARCH),
+                            .foundBy(TransactionEpochs.ONE_EPOCH, 1, SEARCH),
                     bug(60, "EPOCHS_COMPARED_WITHIN_ONE_RESPONSE_IN_CLUSTER")
                             .describedAs(
                                     "a follower appends a batch of an older epoch that has replaced one in flight")
