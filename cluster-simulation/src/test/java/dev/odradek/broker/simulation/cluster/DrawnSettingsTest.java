@@ -57,18 +57,19 @@ class DrawnSettingsTest {
     void everySettingThatIsNotLeftOutHasAnAllowedValue() {
         List<Scenario> scenarios =
                 LongStream.range(0, SEEDS).mapToObj(DrawnSettingsTest::scenarioOf).toList();
+        List<Setting<?>> withoutValue = new ArrayList<>();
         for (Setting<?> setting : DrawnSettings.CANDIDATES) {
             List<Scenario> eligible =
                     scenarios.stream()
                             .filter(each -> !SettingRestriction.leavesOut(each, setting))
                             .toList();
-
-            assertThat(
-                            eligible.isEmpty()
-                                    || eligible.stream().anyMatch(each -> hasValue(each, setting)))
-                    .as("whether %s has a value; if not, leave it out with a reason", setting)
-                    .isTrue();
+            if (!eligible.isEmpty()
+                    && eligible.stream().noneMatch(each -> hasValue(each, setting))) {
+                withoutValue.add(setting);
+            }
         }
+
+        assertThat(withoutValue).as("the settings to leave out, with a reason").isEmpty();
     }
 
     private static boolean hasValue(Scenario scenario, Setting<?> setting) {

@@ -103,10 +103,7 @@ record SettingRestriction(
                     leaveOut(
                             "internal\\.metadata\\.log\\.segment\\.bytes",
                             "bypasses a minimum that every batch needs"),
-                    atLeast(
-                            "server\\.max\\.startup\\.time\\.ms",
-                            HOUR_MS,
-                            "faults delay the startup"),
+                    leaveOut("server\\.max\\.startup\\.time\\.ms", "faults delay the startup"),
                     atLeast(
                             ".*\\.bytes\\.per\\.second",
                             5_000,

@@ -38,6 +38,7 @@ public final class TransactionHistory implements ValueSink {
     private final List<Transaction> incomplete = new ArrayList<>();
     private final Map<TopicPartition, Long> readTo = new HashMap<>();
     private final Map<String, Long> committedOffsets = new TreeMap<>();
+    private long advancedMs;
 
     public TransactionHistory(CoordinatorFacts facts) {
         this.facts = facts;
@@ -123,7 +124,15 @@ public final class TransactionHistory implements ValueSink {
 
     @Override
     public void readTo(TopicPartition partition, long offset) {
-        readTo.merge(partition, offset, Math::max);
+        if (offset > readTo.getOrDefault(partition, -1L)) {
+            readTo.put(partition, offset);
+            advancedMs = facts.nowMs();
+        }
+    }
+
+    /// Returns the time at which a `read_committed` consumer last reached a new offset.
+    public long advancedMs() {
+        return advancedMs;
     }
 
     /// Records the group's committed offset after all transactions have completed.

@@ -77,6 +77,12 @@ public final class TransactionWorkload implements Workload {
                 work);
     }
 
+    /// After a hanging transaction, a consumer may need a fetch for each of many small segments.
+    @Override
+    public long progressMs() {
+        return work.areApplicationsDone() ? work.history().advancedMs() : 0;
+    }
+
     @Override
     public void check() {
         work.check();
