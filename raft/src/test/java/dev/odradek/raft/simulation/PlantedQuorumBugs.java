@@ -72,7 +72,7 @@ final class PlantedQuorumBugs {
                                             "onFetchResponse",
                                             "truncationOffset",
                                             "raft.core.PlantedCore#leadersEnd"))
-                            .foundBy(QuorumWorld.PROGRESS, 45, SEARCH)
+                            .foundBy(QuorumWorld.PROGRESS, 255, SEARCH)
                             .missedByUnitTests(),
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
@@ -96,7 +96,7 @@ final class PlantedQuorumBugs {
                                             "onFetchResponse",
                                             "truncate",
                                             "raft.core.PlantedCore#truncateToHighWatermark"))
-                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 133, SEARCH),
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 142, SEARCH),
                     bug(9, "COMMITTED_BEFORE_DIVERGENCE")
                             .describedAs(
                                     "KAFKA-14704: a voter takes the leader's high watermark before it has truncated")

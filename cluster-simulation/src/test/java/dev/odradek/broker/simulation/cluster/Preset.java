@@ -30,7 +30,7 @@ public enum Preset {
                     entry(Trait.TOPIC_CHANGES, 60),
                     entry(Trait.FREQUENT_FAULTS, 20),
                     entry(Trait.DISTURBED_SHUTDOWNS, 15),
-                    entry(Trait.RIVAL_LEADERS, 8),
+                    entry(Trait.RIVAL_LEADERS, 15),
                     entry(Trait.SMALL_SEGMENTS, 60),
                     entry(Trait.TRANSACTIONS, 30),
                     entry(Trait.GROUPS, 10),

@@ -92,9 +92,8 @@ record SettingRestriction(
                             "a clock jump would expire committed offsets"),
 
                     // Values that prevent progress.
-                    atLeast(
+                    leaveOut(
                             "log\\.message\\.timestamp\\..*\\.ms",
-                            2 * HOUR_MS,
                             "a broker would reject records after a clock jump"),
                     atLeast(
                             "message\\.max\\.bytes|max\\.decompressed\\.message\\.bytes",
@@ -106,7 +105,7 @@ record SettingRestriction(
                     leaveOut("server\\.max\\.startup\\.time\\.ms", "faults delay the startup"),
                     atLeast(
                             ".*\\.bytes\\.per\\.second",
-                            5_000,
+                            2_000,
                             "the logs must be copied and read in time"),
                     atLeast(
                             "controller\\.quorum\\.fetch\\.snapshot\\.max\\.bytes",

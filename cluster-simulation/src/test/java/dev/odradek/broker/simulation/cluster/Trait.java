@@ -121,7 +121,7 @@ public enum Trait {
         return switch (this) {
             case SHORT_RUN -> Set.of(SHORT_TIMEOUTS);
             case MANY_PARTITIONS -> Set.of(RECORD_DELETIONS);
-            case RIVAL_LEADERS -> Set.of(ACKS_ONE);
+            case RIVAL_LEADERS -> Set.of(ACKS_ONE, ZERO_COPY);
             case DEAD_LETTERS -> Set.of(SHARE_GROUPS);
             case IMPAIRMENT -> Set.of(CALM, METADATA_DIR, ONE_CONTROLLER);
             case BALANCER, TIERING -> Set.of(METADATA_DIR);

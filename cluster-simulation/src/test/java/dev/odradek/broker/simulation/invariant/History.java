@@ -25,7 +25,7 @@ public final class History implements ValueSink {
     public static final NamedInvariant ACKNOWLEDGED_KEPT =
             NamedInvariant.of("AcknowledgedRecordsKept");
     public static final NamedInvariant WRITTEN_ONCE = NamedInvariant.of("WrittenOnce");
-    static final NamedInvariant OFFSETS_AGREE = NamedInvariant.of("OffsetsAgree");
+    public static final NamedInvariant OFFSETS_AGREE = NamedInvariant.of("OffsetsAgree");
     static final NamedInvariant ORDER_KEPT = NamedInvariant.of("OrderKept");
     public static final NamedInvariant NO_TRUNCATION_SEEN = NamedInvariant.of("NoTruncationSeen");
     public static final NamedInvariant SEQUENCES_GAPLESS = NamedInvariant.of("SequencesGapless");

@@ -106,7 +106,7 @@ final class PlantedClusterBugs {
                                             "append",
                                             "hasProducers",
                                             "log.PlantedLog#hasProducersOfLeader"))
-                            .foundBy(History.WRITTEN_ONCE, 31, LONG),
+                            .foundBy(History.WRITTEN_ONCE, 33, LONG),
                     bug(36, "DUPLICATE_TAKEN_FOR_NEW")
                             .describedAs(
                                     "Redpanda #3038: a retried batch is not recognized as a duplicate")
@@ -124,7 +124,7 @@ final class PlantedClusterBugs {
                                             "firstOffset",
                                             "dev.odradek.log.producer.SequenceRange",
                                             "log.PlantedLog#offsetAfterBatch"))
-                            .foundBy(History.WRITTEN_ONCE, 9, LONG));
+                            .foundBy(History.WRITTEN_ONCE, 12, LONG));
 
     static final List<PlantedBug> UNDER_FREQUENT_FAULTS =
             List.of(

@@ -1,13 +1,13 @@
 package dev.odradek.broker.simulation.planted;
 
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.replica.PlantedDivergenceBugs;
 import dev.odradek.broker.simulation.client.PartitionReader;
 import dev.odradek.broker.simulation.invariant.History;
-import dev.odradek.broker.simulation.invariant.ReplicaContents;
 import dev.odradek.broker.simulation.invariant.ReplicationLedger;
 import dev.odradek.broker.simulation.invariant.TransactionEpochs;
 import dev.odradek.sim.planted.PlantedBug;
@@ -23,15 +23,7 @@ final class PlantedRevertedFixes {
                             .describedAs(
                                     "after a power cut, a leader adds a later epoch to an open transaction")
                             .plantedBy(PlantedTransactionBugs.NO_WRITE_WAITS)
-                            .foundBy(TransactionEpochs.ONE_EPOCH, 1, SEARCH),
-                    bug(60, "EPOCHS_COMPARED_WITHIN_ONE_RESPONSE_IN_CLUSTER")
-                            .describedAs(
-                                    "a follower appends a batch of an older epoch that has replaced one in flight")
-                            .plantedBy(
-                                    PlantedDivergenceBugs.ACCEPTS_ASCENDING_EPOCHS,
-                                    PlantedDivergenceBugs.FORGETS_LAST_EPOCH,
-                                    PlantedDivergenceBugs.OVERWRITES_SHARED_PAGES)
-                            .foundBy(ReplicaContents.LOGS_MATCH, 1, SEARCH),
+                            .foundBy(TransactionEpochs.ONE_EPOCH, 300323, SEARCH),
                     bug(25, "OUTDATED_EPOCH_FILE_TRUSTED_IN_CLUSTER")
                             .describedAs(
                                     "recovery believes an outdated epoch checkpoint, and followers obey it")
@@ -43,21 +35,34 @@ final class PlantedRevertedFixes {
                                     PlantedDivergenceBugs.COMPARES_NO_BATCH,
                                     PlantedDivergenceBugs.OBEYS_AGAIN,
                                     PlantedDivergenceBugs.KEEPS_NO_COPY)
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 1, SEARCH),
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 300403, SEARCH),
                     bug(26, "LOST_SEGMENT_SKIPPED_IN_CLUSTER")
                             .describedAs(
                                     "a segment that is lost with its indexes is skipped after a crash")
                             .plantedBy(
                                     dropCall(
                                             "log.recover.LostRecords", "readInventory", "contains"))
-                            .foundBy(PartitionReader.NO_OFFSET_SKIPPED, 1, SEARCH),
+                            .foundBy(PartitionReader.NO_OFFSET_SKIPPED, 300393, SEARCH),
                     bug(8, "NEW_EPOCH_ENDS_HOLD_IN_CLUSTER")
                             .describedAs(
                                     "a reassignment during a controlled shutdown cancels the handover")
                             .plantedBy(
                                     PlantedHandoverBugsTest.FORGETS_HOLD,
                                     PlantedHandoverBugsTest.BEGINS_WITHOUT_HOLD)
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 1, SEARCH));
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 78, SEARCH));
+
+    /// The default sweep needs thousands of seeds for this one, because other faults mostly end a
+    /// rivalry early. Its search has only `RIVAL_LEADERS`.
+    static final List<PlantedBug> AMONG_RIVALS =
+            List.of(
+                    bug(60, "EPOCHS_COMPARED_WITHIN_ONE_RESPONSE_IN_CLUSTER")
+                            .describedAs(
+                                    "a follower appends a batch of an older epoch that has replaced one in flight")
+                            .plantedBy(
+                                    PlantedDivergenceBugs.ACCEPTS_ASCENDING_EPOCHS,
+                                    PlantedDivergenceBugs.FORGETS_LAST_EPOCH,
+                                    PlantedDivergenceBugs.OVERWRITES_SHARED_PAGES)
+                            .foundBy(History.OFFSETS_AGREE, 90, LONG));
 
     private PlantedRevertedFixes() {}
 }

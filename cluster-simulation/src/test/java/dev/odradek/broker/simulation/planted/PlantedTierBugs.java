@@ -236,11 +236,11 @@ final class PlantedTierBugs {
                                             "close",
                                             "close",
                                             REPLACEMENTS + "closeWithoutLimit"))
-                            .foundBy(TierWorkload.STOPS_PROMPTLY, 16, LONG),
+                            .foundBy(TierWorkload.STOPS_PROMPTLY, 27, LONG),
                     bug(STALLS, "FAILED_COPY_ENDS_TIERING")
                             .describedAs("a leader stops copying after its first failed upload")
                             .plantedBy(dropCall("broker.tier.copy.Copier", "onEnd", "schedule"))
-                            .foundBy(HealedTier.CATCHES_UP, 7, LONG),
+                            .foundBy(HealedTier.CATCHES_UP, 12, LONG),
                     bug(STALLS, "FOLLOWERS_KEEP_COPIED_RECORDS")
                             .describedAs(
                                     "followers never learn that they may delete local segments")
@@ -251,7 +251,7 @@ final class PlantedTierBugs {
                             .describedAs(
                                     "KAFKA-20609: a timestamp in the future keeps all later segments on disk")
                             .plantedBy(dropCall("log.TieredRetention", "localCandidates", "set"))
-                            .foundBy(HealedTier.CATCHES_UP, 36, LONG),
+                            .foundBy(HealedTier.CATCHES_UP, 44, LONG),
                     bug(ORPHANS, "FAILED_DELETION_NOT_RETRIED")
                             .describedAs(
                                     "KAFKA-17428: a segment stays in the store after its deletion has failed once")

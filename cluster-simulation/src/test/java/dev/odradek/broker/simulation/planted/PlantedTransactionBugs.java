@@ -101,7 +101,7 @@ final class PlantedTransactionBugs {
                             .describedAs(
                                     "KAFKA-8803: a new coordinator does not time out open transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "scheduleTimeout"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 26, SEARCH),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 39, SEARCH),
                     bug(34, "NO_TIMEOUT")
                             .describedAs("KAFKA-8803: transactions never time out")
                             .plantedBy(
@@ -185,7 +185,7 @@ final class PlantedTransactionBugs {
                                             "prepare",
                                             "whenCommitted",
                                             "groups.transaction.PlantedTransactions#skipCommitWait"))
-                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 390, SEARCH));
+                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 462, SEARCH));
 
     private PlantedTransactionBugs() {}
 }

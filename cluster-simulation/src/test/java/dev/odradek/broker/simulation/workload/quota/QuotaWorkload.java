@@ -189,7 +189,8 @@ public final class QuotaWorkload implements Workload {
                 ProduceRateProbe.CLIENT_ID,
                 connection -> {
                     if (knowsQuota(broker, ProduceRateProbe.CLIENT_ID)) {
-                        new ProduceRateProbe(client, connection).send();
+                        new ProduceRateProbe(client, connection, cluster.setup.brokerConfig())
+                                .send();
                     }
                 });
     }
