@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class Segment {
     private static final long UNKNOWN = Long.MIN_VALUE;
 
+    // A value of `bytesSinceIndexEntry` that gives the next batch an entry at any index interval.
+    private static final int ENTRY_DUE = -1;
+
     private final BatchFile file;
     private final SegmentIndexes indexes;
     private final long baseOffset;
@@ -100,7 +103,7 @@ public final class Segment {
     /// search could reach it.
     void extendTo(int position) {
         sizeBytes = position;
-        bytesSinceIndexEntry = Integer.MAX_VALUE;
+        bytesSinceIndexEntry = ENTRY_DUE;
     }
 
     public BatchFile file() {
@@ -277,7 +280,7 @@ public final class Segment {
         if (BatchSearch.isUntimed(batch)) {
             hasUntimedBatch = true;
         }
-        if (bytesSinceIndexEntry > indexIntervalBytes) {
+        if (bytesSinceIndexEntry > indexIntervalBytes || bytesSinceIndexEntry == ENTRY_DUE) {
             indexes.offsets.append(lastOffset, sizeBytes);
             indexes.times.append(maxTimestamp);
             bytesSinceIndexEntry = 0;

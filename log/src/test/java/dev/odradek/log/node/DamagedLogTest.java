@@ -418,6 +418,20 @@ final class DamagedLogTest {
     }
 
     @Test
+    void findsRecordsAfterDamageWithTheHighestIndexInterval() throws IOException {
+        node.kill();
+        node.config =
+                node.config.with(node.config.segments().withIndexIntervalBytes(Integer.MAX_VALUE));
+        Damage.MAGIC_BIT.apply(file(30, Kind.LOG));
+
+        log = node.start();
+
+        assertThat(log.isDamaged()).isTrue();
+        assertThat(log.logEndOffset()).isEqualTo(40);
+        assertThat(countFrom(35)).isEqualTo(5);
+    }
+
+    @Test
     void keepsLaterSegmentsWithoutRecoveryPoint() throws IOException {
         losePowerAndRecoveryPoint(Mark.NONE);
         Damage.MAGIC_BIT.apply(file(10, Kind.LOG));
