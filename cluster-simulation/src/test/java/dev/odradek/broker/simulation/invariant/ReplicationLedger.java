@@ -440,7 +440,7 @@ public final class ReplicationLedger {
             Leading leading,
             long committed) {
         boolean complete = copy.log().logEndOffset() >= committed;
-        boolean holds = complete && !(knowsItsFlushes && lacksFlush(copy.log(), committed));
+        boolean holds = complete && !(knowsItsFlushes && lacksFlush(node, copy.log(), committed));
         if (!holds
                 && !Exemption.IMPAIRED_REPLICA.appliesIf(
                         exposure.hasLostBefore(node.id, committed))) {
@@ -456,10 +456,12 @@ public final class ReplicationLedger {
         }
     }
 
-    /// Fewer than `flush.messages` records may be committed before their flush becomes due.
-    private static boolean lacksFlush(PartitionLog log, long committed) {
+    /// Fewer than `flush.messages` records may be committed before their flush becomes due. Only
+    /// the disk knows of a flush that an earlier process has not checkpointed.
+    private static boolean lacksFlush(ClusterNode node, PartitionLog log, long committed) {
         return log.awaitsFlush(committed)
-                && committed - log.recoveryPoint() >= log.config().flush().messages();
+                && committed - log.recoveryPoint() >= log.config().flush().messages()
+                && !ReplicaFiles.isDurable(node.machine.disk(), log, committed - 1);
     }
 
     private static void check(

@@ -15,6 +15,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,25 @@ public final class ReplicaFiles {
                 at = batch.endAt();
             }
         }
+    }
+
+    /// Whether the batch with this offset would survive a power cut.
+    public static boolean isDurable(SimDisk disk, PartitionLog log, long offset) {
+        var isFound = new AtomicBoolean();
+        for (Path segment : segments(disk, log.directory())) {
+            if (baseOffset(segment) <= offset && disk.durable(segment) instanceof byte[] content) {
+                scan(
+                        Unpooled.wrappedBuffer(content),
+                        0,
+                        Long.MAX_VALUE,
+                        batch ->
+                                isFound.compareAndSet(
+                                        false,
+                                        batch.baseOffset() <= offset
+                                                && offset < batch.nextOffset()));
+            }
+        }
+        return isFound.get();
     }
 
     /// Returns the directory of a replica, or null if the node has none.
