@@ -2,6 +2,7 @@ package dev.odradek.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.Invariant;
+import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.epoch.LeaderEpochs;
@@ -10,6 +11,7 @@ import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.ProducerReplay;
 import dev.odradek.log.retain.Retention;
 import dev.odradek.log.retain.RetentionConfig;
+import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
 import java.io.IOException;
@@ -211,6 +213,7 @@ final class LogTrimmer {
         int keptCount = before.floor(offset) + 1;
         List<Segment> dropped = before.all().subList(keptCount, before.size());
         Segment segment = before.get(keptCount - 1);
+        checkReachable(offset);
         if (!dropped.isEmpty()) {
             state.inventory.beforeRemoval(before.firstOnly(keptCount).all());
         }
@@ -252,6 +255,24 @@ final class LogTrimmer {
                 "the truncation of %s leaves its offsets out of order: %s",
                 state.topicPartition,
                 state.offsets());
+    }
+
+    /// Searches the place of a truncation before anything has changed. Damage on the way then fails
+    /// only this attempt, and not the log, so the segment can be repaired for the next one.
+    void checkReachable(long offset) throws IOException {
+        int index = state.segments.floor(offset);
+        if (index < 0 || offset >= state.end.offset()) {
+            return;
+        }
+        Segment segment = state.segments.get(index);
+        FileLease lease = segment.file().lease();
+        try {
+            var _ = segment.find(lease, offset, segment.sizeBytes());
+        } catch (DamagedSegmentException e) {
+            throw state.health.failedToRead("truncation to offset " + offset, e);
+        } finally {
+            lease.release();
+        }
     }
 
     /// Removes segments from newest to oldest, each durably before the next, so that a crash cannot

@@ -556,6 +556,8 @@ public final class PartitionLog {
         state.segmentsLock.lock();
         try {
             state.health.checkWritable();
+            // Otherwise each failed attempt would leave another copy.
+            trimmer.checkReachable(offset);
             kept.copyFrom(offset);
         } catch (IOException e) {
             throw state.health.failed("keeping the records from offset " + offset, e);

@@ -320,6 +320,23 @@ final class DamagedLogTest {
     }
 
     @Test
+    void truncationThatMeetsDamageChangesNothingAndCanBeRepeated() throws IOException {
+        byte[] intact = Files.readAllBytes(file(20, Kind.LOG));
+        Damage.ZEROED_MIDDLE.apply(file(20, Kind.LOG));
+
+        assertThatThrownBy(() -> log.truncateTo(26)).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(() -> log.setAsideFrom(26)).isInstanceOf(LogFailureException.class);
+
+        assertThat(keptFiles()).isEmpty();
+        assertThat(log.failure()).isNull();
+        assertThat(log.isDamaged()).isTrue();
+        assertThat(countFrom(30)).isEqualTo(10);
+        Files.write(file(20, Kind.LOG), intact);
+        log.truncateTo(26);
+        assertThat(log.logEndOffset()).isEqualTo(26);
+    }
+
+    @Test
     void loweredEpochOfOneBatchDoesNotChangeTheEpochs() throws IOException {
         for (int i = 0; i < 4; i++) {
             log.appendAsLeader(batch().ofSize(1, 100), 5, AppendOrigin.CLIENT);
