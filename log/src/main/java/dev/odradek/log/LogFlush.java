@@ -464,7 +464,9 @@ final class LogFlush {
 
     private void forceFiles(Round round) throws IOException {
         if (!isDirectoryDurable()) {
-            PartitionMetadata.force(disk, state.directory, false);
+            // An earlier process may have died with the only report of a failed writeback.
+            boolean isInherited = origin instanceof Origin.Loaded && recoveryPoint == 0;
+            PartitionMetadata.force(disk, state.directory, isInherited);
         }
         if (hasUnflushedFromEarlierProcess()) {
             LogMoment.INHERITED_WRITES_REPEATING.reach();

@@ -151,7 +151,7 @@ public final class SimDisk {
 
     /// Returns an identifier of the current boot and mount, or null if it is unavailable.
     @Nullable String incarnation() {
-        return reportsIncarnation ? "boot " + (powerCuts + remounts) : null;
+        return reportsIncarnation ? "boot " + powerCuts + " mount " + remounts : null;
     }
 
     private void endProcess(String how) {

@@ -101,7 +101,8 @@ public interface Disk {
     /// mount, device and inode. While the value stays the same, everything that any process wrote
     /// there can be read back, flushed or not.
     ///
-    /// @return null if the identity cannot be determined
+    /// @return `boot`, the ID of the boot and then the rest, separated by spaces; null if the
+    ///   identity cannot be determined
     default @Nullable String incarnation(Path directory) throws IOException {
         return null;
     }

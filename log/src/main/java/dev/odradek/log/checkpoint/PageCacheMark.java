@@ -23,7 +23,7 @@ public final class PageCacheMark {
     private static final int BYTES_MAX = 4096;
     private static final String WRITES_FAILED = "writes failed";
     private static final String ALL_FLUSHED = "all flushed";
-    // The prefix of every [Disk#incarnation].
+    // The prefix of every [Disk#incarnation], which the ID of the boot follows.
     private static final String INCARNATION = "boot ";
 
     private PageCacheMark() {}
@@ -45,15 +45,21 @@ public final class PageCacheMark {
     }
 
     /// Whether the page cache may hold data whose writeback failed. This is ruled out only if
-    /// everything was flushed, or the kernel boot or the mount has changed. A missing or corrupt
-    /// file, which failing writes can cause, proves neither.
+    /// everything was flushed, or the kernel has booted since. A missing or corrupt file, which
+    /// failing writes can cause, proves neither. Nor does another mount, because a restarted
+    /// container gets one with the same page cache.
     public static boolean mayHideFailedWrites(Disk disk, Path directory) throws IOException {
         String recorded = content(disk, directory);
         if (recorded == null || !recorded.startsWith(INCARNATION)) {
             return !ALL_FLUSHED.equals(recorded);
         }
         String now = disk.incarnation(directory);
-        return now == null || now.equals(recorded);
+        return now == null || bootOf(now).equals(bootOf(recorded));
+    }
+
+    private static String bootOf(String incarnation) {
+        int end = incarnation.indexOf(' ', INCARNATION.length());
+        return end < 0 ? incarnation : incarnation.substring(0, end);
     }
 
     /// Records the current [Disk#incarnation]. An up-to-date file is not rewritten, because a crash
