@@ -77,9 +77,9 @@ final class MeasureMutants {
     }
 
     private static List<Check> seeds() {
-        Preset preset = Preset.named(System.getProperty("mutants.preset", "all"));
+        Preset preset = Preset.named(System.getProperty("mutants.preset", "default"));
         long first = Long.getLong("mutants.from", 90_001);
-        return LongStream.range(first, first + Long.getLong("mutants.seeds", 20))
+        return LongStream.range(first, first + Long.getLong("mutants.seeds", 300))
                 .mapToObj(seed -> new Check(Check.Kind.SEED, preset.name() + " " + seed))
                 .toList();
     }
