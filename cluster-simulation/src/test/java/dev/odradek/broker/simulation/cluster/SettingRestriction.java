@@ -68,7 +68,9 @@ record SettingRestriction(
                             "TierPlan draws it for the topics whose checks expect deletions"),
                     leaveOut("log\\.flush\\.interval\\.messages", "the trait sets it")
                             .onlyWith(Trait.FLUSHES),
-                    leaveOut("odradek\\.legacy\\.requests", "old clients need it")
+                    leaveOut(
+                                    "odradek\\.legacy\\.requests|compression\\.type",
+                                    "old clients need their requests, and cannot read zstd")
                             .onlyWith(Trait.LEGACY_CLIENTS),
                     leaveOut(
                                     "log\\.message\\.timestamp\\.type",

@@ -1,6 +1,8 @@
 package dev.odradek.broker.simulation.workload.quota;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.table.QuotaSettings;
 import dev.odradek.broker.simulation.client.ClusterClient;
 import dev.odradek.broker.simulation.client.RawConnection;
 import dev.odradek.sim.NamedInvariant;
@@ -19,9 +21,6 @@ public final class FetchRateProbe {
     static final int BYTES_PER_SECOND = 100;
     static final int CONSUMERS = 12;
 
-    /// The burst and the tolerated debt, each of `quota.window.size.seconds`.
-    private static final long AHEAD_MS = 2_000;
-
     private static final int FETCH_BYTES = 1_000;
     private static final int WAIT_MS_MAX = 500;
 
@@ -29,10 +28,13 @@ public final class FetchRateProbe {
     private final Clock clock;
     private final SplittableRandom random;
     private final long startMs;
+    // The burst and the tolerated debt, each of one quota window.
+    private final long aheadMs;
     private long receivedBytes;
     private int largestBytes;
 
-    FetchRateProbe(ClusterClient client, SplittableRandom random) {
+    FetchRateProbe(ClusterClient client, SplittableRandom random, BrokerConfig config) {
+        this.aheadMs = 2_000L * config.get(QuotaSettings.QUOTA_WINDOW_SIZE_SECONDS);
         this.client = client;
         this.clock = client.machine().clock();
         this.random = random;
@@ -64,7 +66,7 @@ public final class FetchRateProbe {
         }
         long elapsedMs = clock.monotonicMs() - startMs + 1;
         ViolationException.check(
-                receivedBytes - largestBytes <= BYTES_PER_SECOND * (elapsedMs + AHEAD_MS) / 1_000,
+                receivedBytes - largestBytes <= BYTES_PER_SECOND * (elapsedMs + aheadMs) / 1_000,
                 FETCH_QUOTA_HOLDS,
                 "%d bytes were fetched in %d ms, with a quota of %d bytes/s",
                 receivedBytes,

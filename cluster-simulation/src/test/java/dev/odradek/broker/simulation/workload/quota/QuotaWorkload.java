@@ -176,7 +176,8 @@ public final class QuotaWorkload implements Workload {
                         opened.add(connection);
                         if (opened.size() == FetchRateProbe.CONSUMERS
                                 && knowsQuota(leader, FetchRateProbe.CLIENT_ID)) {
-                            new FetchRateProbe(client, random).fetch(opened);
+                            new FetchRateProbe(client, random, cluster.setup.brokerConfig())
+                                    .fetch(opened);
                         }
                     });
         }
