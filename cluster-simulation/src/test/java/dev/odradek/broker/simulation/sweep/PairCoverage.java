@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Tracks which traits and faults have occurred in the same seed. Thread-safe.
+/// Tracks which traits and faults have occurred in the same seed. Not thread-safe.
 final class PairCoverage {
     private final List<Enum<?>> known =
             Stream.<Enum<?>>concat(Stream.of(Trait.values()), Stream.of(FaultKind.values()))
                     .toList();
     private final Map<Enum<?>, Set<Enum<?>>> partners = new HashMap<>();
 
-    synchronized void add(Collection<Trait> traits, Collection<FaultKind> faults) {
+    void add(Collection<Trait> traits, Collection<FaultKind> faults) {
         List<Enum<?>> present = new ArrayList<>(traits);
         present.addAll(faults);
         present.forEach(
@@ -26,12 +26,12 @@ final class PairCoverage {
     }
 
     /// Returns the traits and faults that no seed has had.
-    synchronized List<Enum<?>> absent() {
+    List<Enum<?>> absent() {
         return known.stream().filter(each -> !partners.containsKey(each)).toList();
     }
 
     /// Returns a line for each other trait or fault, with the later ones that it never met.
-    synchronized List<String> missing() {
+    List<String> missing() {
         List<Enum<?>> all = known.stream().filter(partners::containsKey).toList();
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {

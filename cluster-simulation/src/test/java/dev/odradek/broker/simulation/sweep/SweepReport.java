@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/// What the seeds of a sweep have tested. Thread-safe.
+/// Collects the events, moments, traits and faults that a sweep has covered. Thread-safe.
 final class SweepReport {
     private final EventCounts events = new EventCounts();
     private final MomentCounts moments = new MomentCounts();
