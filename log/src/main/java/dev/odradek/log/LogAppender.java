@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.base.disk.DiskFailureKind;
+import dev.odradek.base.task.LoopGuard;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.producer.CompletedTransaction;
@@ -163,6 +164,9 @@ final class LogAppender {
         }
         // The steps that may fail come first, so that a full disk leaves the old segment unchanged.
         tornTail.cut();
+        if (end.segment().baseOffset() > end.offset()) {
+            return replaceUnusedSegment(baseOffset);
+        }
         end.segment().file().ensureCreated();
         end.segment().writeForClose();
         flush.beforeRoll(baseOffset);
@@ -173,6 +177,24 @@ final class LogAppender {
         producers.endOffset(baseOffset);
         flush.flushRolledSoon(baseOffset, snapshot());
         LogMoment.SEGMENT_ROLLED.reach();
+        return segment;
+    }
+
+    /// Replaces an empty active segment that begins after the log end offset. It was rolled for a
+    /// batch after an oversized offset gap, whose write then failed.
+    private Segment replaceUnusedSegment(long baseOffset) throws IOException {
+        Segment unused = state.end.segment();
+        Segment segment = newSegment(baseOffset);
+        state.segments = state.segments.firstOnly(state.segments.size() - 1).with(segment);
+        state.end = new End(state.end.offset(), segment, 0);
+        producers.endOffset(baseOffset);
+        try {
+            new RemovedSegments(state).remove(List.of(unused));
+            LoopGuard.allowingForce(() -> environment.disk().syncDirectory(state.directory));
+        } catch (IOException e) {
+            throw state.health.failedPartway("removing the empty segment " + unused.logFile(), e);
+        }
+        flush.flushRolledSoon(baseOffset, snapshot());
         return segment;
     }
 

@@ -200,7 +200,7 @@ final class LogReader {
                 }
             }
         }
-        return LogSlice.empty(offsets, 0);
+        return LogSlice.gap(offsets, untilOffset);
     }
 
     /// Returns everything from the end of an earlier read up to `untilPosition`, as if it were one

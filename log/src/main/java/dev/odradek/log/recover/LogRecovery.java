@@ -361,10 +361,27 @@ public final class LogRecovery {
     }
 
     private long readEndOffset() throws IOException {
+        if (endsWithUnusedSegment()) {
+            return segments.get(segments.size() - 2).readNextOffset();
+        }
         if (trustedEndOffset >= 0 || segments.isEmpty()) {
             return trustedEndOffset;
         }
         return segments.getLast().readNextOffset();
+    }
+
+    /// Whether the last segment was rolled for a batch after an oversized offset gap, but has not
+    /// received it. The log must then end before the gap, which no follower could cross.
+    private boolean endsWithUnusedSegment() {
+        if (segments.size() < 2 || segments.getLast().sizeBytes() > 0) {
+            return false;
+        }
+        Segment previous = segments.get(segments.size() - 2);
+        long baseOffset = segments.getLast().baseOffset();
+        return CutSurvey.isOversizedGap(previous.baseOffset(), baseOffset)
+                && !previous.isDamaged()
+                && Math.max(request.recoveryPoint(), start.recorded()) < baseOffset
+                && !lost.wasFlushedUpTo(baseOffset);
     }
 
     private long startOver(long offset) throws IOException {

@@ -100,6 +100,11 @@ final class LostRecords {
         return true;
     }
 
+    /// Whether the [SegmentInventory] lists all segments before `offset` as flushed.
+    boolean wasFlushedUpTo(long offset) {
+        return inventory.endOffset() >= offset;
+    }
+
     /// Whether the last shutdown was clean and recorded that the log had producer snapshot files.
     boolean hadSnapshots() {
         return atShutdown != null && !atShutdown.snapshots().isEmpty();

@@ -35,7 +35,7 @@ public record RecoveredLog(
         Invariant.check(
                 logStartOffset <= logEndOffset
                         && recoveryPoint <= logEndOffset
-                        && last.baseOffset() <= logEndOffset,
+                        && (last.baseOffset() <= logEndOffset || last.sizeBytes() == 0),
                 "The recovered log ends at offset %d, below its start offset %d, its recovery point %d or its last segment %d",
                 logEndOffset,
                 logStartOffset,

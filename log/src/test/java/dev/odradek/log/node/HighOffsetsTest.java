@@ -2,12 +2,16 @@ package dev.odradek.log.node;
 
 import static dev.odradek.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.LogFailureException;
 import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.sim.DiskCall;
+import dev.odradek.sim.DiskError;
 import dev.odradek.wire.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -91,6 +95,47 @@ final class HighOffsetsTest {
             assertWhole(values, endOffset);
             assertThat(node.directories.hasLostRecords(MovingNode.ORDERS)).isFalse();
         }
+    }
+
+    /// A follower could never reach a log end that lies behind the gap.
+    @ParameterizedTest
+    @EnumSource
+    void endsBeforeAnOversizedGapWhoseBatchWasNotWritten(Stop stop) throws IOException {
+        for (long nextOffset : List.of(1L, 1L << 32, 1L << 33, 1L << 34)) {
+            node = started(nextOffset);
+            copy(batch().offset(0).epoch(0).of("a"));
+            failAppendAt(1L << 33);
+
+            restart(stop);
+            assertWhole(List.of("a"), 1);
+            copy(batch().offset(nextOffset).epoch(0).of("b"));
+            restart(stop);
+
+            assertWhole(List.of("a", "b"), nextOffset + 1);
+            assertThat(node.directories.hasLostRecords(MovingNode.ORDERS)).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void appendsBeforeAnOversizedGapWhoseBatchWasNotWritten(Stop stop) throws IOException {
+        copy(batch().offset(0).epoch(0).of("a"));
+        failAppendAt(1L << 33);
+
+        assertAppended(batch().producer(7, 0, 0).of("b"), AppendOrigin.CLIENT);
+        assertWhole(List.of("a", "b"), 2);
+        restart(stop);
+
+        assertWhole(List.of("a", "b"), 2);
+    }
+
+    private void failAppendAt(long offset) {
+        Path segment = SegmentFiles.path(node.log().directory(), offset, SegmentFiles.Kind.LOG);
+        node.disk.fail(DiskCall.WRITE, segment::equals, 1, DiskError.NO_SPACE);
+        assertThatThrownBy(
+                        () -> node.log().appendAsFollower(batch().offset(offset).epoch(0).of("x")))
+                .isInstanceOf(LogFailureException.class);
+        node.tasks.runForMs(10_000);
     }
 
     /// Release 1.1.0 wrote the batch that exhausted the offsets, and then failed the append.

@@ -315,6 +315,10 @@ final class PartitionReader {
                     slice.release();
                     yield withheld(requested, slice.offsets());
                 }
+                // The offsets up to the log end would otherwise look like a concurrent append, and
+                // the fetch would read again without end.
+                case LogSlice slice when slice.isGap() && params.bound() == ReadBound.LOG_END ->
+                        withheld(requested, slice.offsets());
                 case LogSlice slice -> {
                     PartitionRead read =
                             found(

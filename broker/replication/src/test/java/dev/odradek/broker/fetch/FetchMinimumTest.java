@@ -16,11 +16,13 @@ import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.record.BatchLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -158,6 +160,23 @@ class FetchMinimumTest {
 
         assertThat(respondedBytes()).isEqualTo(4 * BATCH_BYTES);
         assertThat(passes.checks - before).as("reads").isOne();
+    }
+
+    /// A truncation into an offset gap leaves the log end after the last batch.
+    @ParameterizedTest
+    @EnumSource(names = {"FOLLOWER", "PIPELINED_FOLLOWER"})
+    void waitsWithoutReadingAgainIfLogEndsInGap(Kind kind) {
+        FetchRequest request = request(kind, UNLIMITED, UNLIMITED).minBytes(1);
+        PartitionLog log = partitions.getFirst().log();
+        var _ = log.appendAsFollower(batch(VALUE).setLong(BatchLayout.BASE_OFFSET_AT, 10));
+        log.truncateTo(5);
+        int before = passes.checks;
+
+        fetch(request);
+        tasks.runForMs(WAIT_MS - 1);
+
+        assertThat(responses).isEmpty();
+        assertThat(passes.checks - before).as("reads").isLessThan(3);
     }
 
     private Partition led(int index) {
