@@ -16,10 +16,12 @@ final class Freshness {
     private final NodeContext node;
     private final TaskQueue queue;
     private final PauseDetector pauses = new PauseDetector();
+    private final MetadataLag lag;
 
     Freshness(NodeContext node, TaskQueue queue) {
         this.node = node;
         this.queue = queue;
+        this.lag = new MetadataLag(() -> node.metadata().quorum().catchUpOffset());
         queue.execute(this::tick);
     }
 
@@ -28,8 +30,21 @@ final class Freshness {
         var _ = queue.schedule(PauseDetector.INTERVAL_MS, this::tick);
     }
 
+    /// Notes that the registry has applied the metadata record at `offset`.
+    void onApplied(long offset) {
+        lag.onApplied(offset);
+    }
+
     /// Returns why the metadata may be out of date, or null.
     @Nullable String doubt() {
+        if (interruption() instanceof String reason) {
+            lag.onInterrupted();
+            return reason;
+        }
+        return lag.isBehind() ? "this broker is catching up with the cluster's metadata" : null;
+    }
+
+    private @Nullable String interruption() {
         if (node.metadata().quorum().leaderlessMs() > 0
                 || node.stalls().metadata().stall() != null) {
             return "this broker does not receive metadata from a controller";

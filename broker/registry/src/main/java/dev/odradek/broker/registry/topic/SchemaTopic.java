@@ -60,6 +60,7 @@ public final class SchemaTopic implements SchemaStore, MetadataPublisher.Subscri
     private final TaskQueue queue;
     private final WorkerPool decisions;
     private final Brokers brokers;
+    private final Freshness freshness;
     private final SchemaReader reader;
     private final WriteGate gate;
     private final SchemaWriter writer;
@@ -96,7 +97,8 @@ public final class SchemaTopic implements SchemaStore, MetadataPublisher.Subscri
                                 this::newTopic, RegistrySettings.REPLICATION_FACTOR.name()),
                         CREATION_RETRY_MS,
                         () -> leader != null);
-        this.reader = new SchemaReader(context, creator, new Freshness(node, queue));
+        this.freshness = new Freshness(node, queue);
+        this.reader = new SchemaReader(context, creator, freshness);
         this.gate = new WriteGate(node, context);
         this.writer =
                 new SchemaWriter(
@@ -167,6 +169,8 @@ public final class SchemaTopic implements SchemaStore, MetadataPublisher.Subscri
             TopicLeader ofGroup = gate.coordinator(image);
             queue.tryExecute(() -> onLeaders(ofTopic, ofGroup));
         }
+        long offset = image.provenance().offset();
+        queue.tryExecute(() -> freshness.onApplied(offset));
     }
 
     private void onLeaders(@Nullable TopicLeader ofTopic, @Nullable TopicLeader ofGroup) {
