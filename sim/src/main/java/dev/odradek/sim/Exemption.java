@@ -279,9 +279,13 @@ public enum Exemption {
             "A broker closes while the store hangs",
             "It does not wait for the downloads that hold the buffers"),
 
+    MINIMUM_ISR_BEFORE_IMAGE(
+            "CommittedOnAllInSync",
+            "The ELR, while the leader has a lower minimum ISR than any published image",
+            "The same change clears the ELR, and the check is repeated once an image shows it"),
     DELETED_RECORD_WITHOUT_EPOCH(
             "CommittedEpochsAgree",
-            "A deleted record without a leader epoch, after a replica has lost its log start offset",
+            "A deleted record without a leader epoch, in a replica that has lost or never stored its log start offset",
             "As in Kafka, a lost checkpoint lowers the log start offset, but does not restore the epochs"),
     EPOCH_FILE_DELETED(
             "CommittedEpochsAgree",
@@ -322,6 +326,10 @@ public enum Exemption {
             "NoOrphanedObjects",
             "The segments of a deleted topic, in a run with metadata snapshots",
             "A snapshot does not record the deletion, so brokers keep them as orphans, as tiered-storage.md states"),
+    COPY_STARTED_DURING_GROWTH(
+            "NoOrphanedObjects",
+            "The first record of a copy without objects, after __remote_log_metadata was given more partitions",
+            "It may have been committed only after the leader had searched the old partition, and nothing was uploaded"),
     LARGEST_TIMESTAMP_OUTSIDE_LOG(
             "TimeSearchesCorrect",
             "A search for the largest timestamp that returns no offset of the log",

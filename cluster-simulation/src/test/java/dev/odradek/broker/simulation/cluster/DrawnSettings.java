@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Draws a few broker settings from the settings table, for [Trait#DRAWN_SETTINGS]. Every number,
@@ -131,9 +132,8 @@ public final class DrawnSettings {
         var overrides = new TreeMap<>(others);
         overrides.put(setting.name(), value);
         try {
-            // The first node is a controller and the last one a broker.
-            return Stream.of(1, setup.layout.nodes())
-                    .map(id -> setup.configWith(id, overrides))
+            return IntStream.rangeClosed(1, setup.layout.nodes())
+                    .mapToObj(id -> setup.configWith(id, overrides))
                     .allMatch(config -> SettingRestriction.allows(scenario, setting, config));
         } catch (InvalidSettingException _) {
             return false;

@@ -140,6 +140,11 @@ record SettingRestriction(
                                     10_000,
                                     "the checks wait for retention and the scrub")
                             .onlyWith(Trait.TIERING, Trait.SCRUB),
+                    atMost(
+                                    "remote\\.log\\.manager\\.task\\.interval\\.ms",
+                                    3_000,
+                                    "an abandoned copy is deleted after ten intervals")
+                            .onlyWith(Trait.TIERING),
                     require(
                             "broker\\.(heartbeat|session)\\..*",
                             config ->

@@ -318,7 +318,8 @@ public final class LogDamage {
     private void damageSegment(Disk disk, Target target, boolean isClean) throws IOException {
         StoredBatch batch = any(target.batches);
         List<DamagedSegment.Kind> kinds = new ArrayList<>(List.of(DamagedSegment.Kind.values()));
-        if (!isClean || batch.file().equals(target.segments().getLast())) {
+        boolean mayEmptyOldest = batch.position() == 0 && mayBecomeLogStart(target, batch.file());
+        if (!isClean || mayEmptyOldest || batch.file().equals(target.segments().getLast())) {
             kinds.remove(DamagedSegment.Kind.SHORTENED);
         }
         kinds.remove(DamagedSegment.Kind.LOST);

@@ -120,6 +120,12 @@ public final class PartitionDurability {
                 .getOrDefault(setting, image.configs().value(ConfigResource.ALL_BROKERS, setting));
     }
 
+    /// Whether a replica has applied a lower minimum ISR than the newest image has.
+    boolean isAheadOfImage(PartitionLog replica) {
+        return stored(MIN_ISR) instanceof String value
+                && replica.config().replicas().minInsyncReplicas() < Integer.parseInt(value);
+    }
+
     /// The leader and the controller may disagree for a while, and then the lower value counts.
     private int minIsr(PartitionRegistration partition) {
         if (!image.features().isElrEnabled()) {

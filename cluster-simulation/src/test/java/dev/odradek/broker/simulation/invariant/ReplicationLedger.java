@@ -317,7 +317,7 @@ public final class ReplicationLedger {
                     && !Exemption.DELETED_RECORD_WITHOUT_EPOCH.appliesIf(
                             epoch == -1
                                     && expected != NOT_COMMITTED
-                                    && known.deleted.mayBeRevived(highWatermark - 1))
+                                    && isDeletedWithoutEpoch(known.deleted, log, highWatermark - 1))
                     && !Exemption.PERMITTED_LOSS.appliesIf(
                             known.isLostRecord(highWatermark - 1, epoch))) {
                 check(
@@ -335,6 +335,12 @@ public final class ReplicationLedger {
                                                 : "it was committed in epoch " + expected));
             }
         }
+    }
+
+    private static boolean isDeletedWithoutEpoch(
+            DeletedPrefix deleted, PartitionLog log, long offset) {
+        return deleted.mayBeRevived(offset)
+                || offset < Math.min(deleted.retainedFrom(), log.localStartOffset());
     }
 
     private static boolean isStartInterrupted(ClusterNode node, Partition partition) {
@@ -358,11 +364,13 @@ public final class ReplicationLedger {
             long committed) {
         Set<Integer> eligible = new LinkedHashSet<>(leading.isr());
         PartitionRegistration registration = registration(leader, partition, leading);
-        if (registration == null) {
+        if (registration == null
+                || Exemption.MINIMUM_ISR_BEFORE_IMAGE.appliesIf(
+                        !registration.elr().isEmpty()
+                                && seen.known.isAheadOfImage(partition.log()))) {
             seen.lacksEligible = true;
         } else {
-            // A leader applies a lower minimum ISR before it publishes the image that clears the
-            // ELR.
+            // Another node may already have published the image that clears the ELR.
             registration.elr().stream().filter(seen.known::isEligible).forEach(eligible::add);
         }
         for (ClusterNode node : nodes) {
@@ -473,9 +481,10 @@ public final class ReplicationLedger {
         if (!holds) {
             throw new ViolationException(
                     invariant,
-                    "%s has %s with log end offset %d as %s; %s",
+                    "%s has %s with offsets %d until %d as %s; %s",
                     node,
                     partition.topicPartition(),
+                    partition.log().logStartOffset(),
                     partition.log().logEndOffset(),
                     partition.leadership(),
                     detail);

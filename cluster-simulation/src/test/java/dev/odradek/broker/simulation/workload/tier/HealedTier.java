@@ -11,10 +11,12 @@ import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.log.remote.TierCoverage;
+import dev.odradek.metadata.TopicImage;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -77,7 +79,9 @@ public final class HealedTier {
                                     && leader.log().config().tiering().enabled()
                                     && segment.endOffset() >= leader.log().logStartOffset())
                             || Exemption.TOPIC_DELETION_IN_SNAPSHOT.appliesIf(
-                                    mayHaveMissedDeletion(segment)),
+                                    mayHaveMissedDeletion(segment))
+                            || Exemption.COPY_STARTED_DURING_GROWTH.appliesIf(
+                                    mayBeInUnreadPartition(segment)),
                     NO_ORPHANS,
                     "the catalog still has %s as %s; the leader is %s",
                     segment,
@@ -95,6 +99,15 @@ public final class HealedTier {
         return plan.hasMetadataSnapshots()
                 && segment.state() != SegmentState.DELETE_STARTED
                 && cluster.image().topics().topic(segment.partition().topicId()) == null;
+    }
+
+    private boolean mayBeInUnreadPartition(RemoteSegment segment) {
+        String name = StoredSegments.nameOf(segment);
+        return segment.state() == SegmentState.COPY_STARTED
+                && cluster.image().topics().topic(InternalTopics.REMOTE_LOG_METADATA)
+                        instanceof TopicImage catalog
+                && catalog.partitions().size() > TierPlan.CATALOG_PARTITIONS
+                && store.keys().stream().map(StoredSegments::nameOf).noneMatch(name::equals);
     }
 
     private void checkListed(CatalogReplay catalog) {
