@@ -24,15 +24,13 @@ final class KeptTail {
         this.files = new DamagedFiles(disk, state.directory, state.environment.clock().wallMs());
     }
 
-    /// Copies the first affected segment from `offset` on. A lack of space does not prevent the
+    /// Copies the first affected segment from `position` on. A lack of space does not prevent the
     /// truncation, because the partition may need this replica in its ISR.
-    void copyFrom(long offset) throws IOException {
-        Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
+    void copyFrom(Segment segment, int position) throws IOException {
         if (!hasBytes(segment)) {
             return;
         }
         try (DiskFile file = disk.open(segment.logFile(), Disk.Access.READ)) {
-            long position = segment.positionOf(offset);
             long until = Math.min(segment.sizeBytes(), file.sizeBytes());
             if (position < until) {
                 state.health.checkSpareBytes(disk, until - position);
@@ -43,9 +41,9 @@ final class KeptTail {
                 throw e;
             }
             log.error(
-                    "Failed to keep the records of {} from offset {} on, discarding them: {}",
+                    "Failed to keep the records of {} from byte {} on, discarding them: {}",
                     segment.logFile(),
-                    offset,
+                    position,
                     e.getMessage());
         }
     }

@@ -2,7 +2,6 @@ package dev.odradek.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.Invariant;
-import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.epoch.LeaderEpochs;
@@ -213,7 +212,7 @@ final class LogTrimmer {
         int keptCount = before.floor(offset) + 1;
         List<Segment> dropped = before.all().subList(keptCount, before.size());
         Segment segment = before.get(keptCount - 1);
-        checkReachable(offset);
+        int position = truncationPosition(segment, offset);
         if (!dropped.isEmpty()) {
             state.inventory.beforeRemoval(before.firstOnly(keptCount).all());
         }
@@ -223,7 +222,7 @@ final class LogTrimmer {
         flush.truncateTo(offset);
         state.highWatermark = Math.min(state.highWatermark, offset);
         removeFromTheEnd(dropped, kept);
-        segment.truncateTo(offset, environment.clock().wallMs());
+        segment.truncateTo(offset, position, environment.clock().wallMs());
         state.end = new End(offset, segment, segment.sizeBytes());
         state.segments = before.firstOnly(keptCount);
         state.invalidateReadsFrom(offset);
@@ -259,19 +258,11 @@ final class LogTrimmer {
 
     /// Searches the place of a truncation before anything has changed. Damage on the way then fails
     /// only this attempt, and not the log, so the segment can be repaired for the next one.
-    void checkReachable(long offset) throws IOException {
-        int index = state.segments.floor(offset);
-        if (index < 0 || offset >= state.end.offset()) {
-            return;
-        }
-        Segment segment = state.segments.get(index);
-        FileLease lease = segment.file().lease();
+    int truncationPosition(Segment segment, long offset) throws IOException {
         try {
-            var _ = segment.find(lease, offset, segment.sizeBytes());
+            return segment.truncationPosition(offset);
         } catch (DamagedSegmentException e) {
             throw state.health.failedToRead("truncation to offset " + offset, e);
-        } finally {
-            lease.release();
         }
     }
 

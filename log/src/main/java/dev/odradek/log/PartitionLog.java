@@ -9,6 +9,7 @@ import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.log.recover.RecoveredLog;
+import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.TimestampOffset;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -556,9 +557,14 @@ public final class PartitionLog {
         state.segmentsLock.lock();
         try {
             state.health.checkWritable();
-            // Otherwise each failed attempt would leave another copy.
-            trimmer.checkReachable(offset);
-            kept.copyFrom(offset);
+            int index = state.segments.floor(offset);
+            if (index < 0) {
+                kept.copyFrom(state.segments.first(), 0);
+            } else if (offset < state.end.offset()) {
+                // The truncation searches again, because the segment may be replaced before that.
+                Segment segment = state.segments.get(index);
+                kept.copyFrom(segment, trimmer.truncationPosition(segment, offset));
+            }
         } catch (IOException e) {
             throw state.health.failed("keeping the records from offset " + offset, e);
         } finally {

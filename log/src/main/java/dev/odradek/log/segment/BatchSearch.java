@@ -76,6 +76,37 @@ final class BatchSearch {
         return null;
     }
 
+    /// See [Segment#truncationPosition].
+    static int truncationPosition(Segment segment, FileLease lease, long offset)
+            throws IOException {
+        try {
+            BatchPosition first = segment.find(lease, offset, segment.sizeBytes());
+            return first == null ? segment.sizeBytes() : first.position();
+        } catch (DamagedSegmentException e) {
+            // A repair cannot help here, because the leader does not have the divergent records.
+            if (!isBoundary(segment, lease, offset, e.position())) {
+                throw e;
+            }
+            log.warn("The truncation to offset {} removes damage: {}", offset, e.getMessage());
+            return e.position();
+        }
+    }
+
+    /// Whether the records below `offset` provably end at `position`.
+    private static boolean isBoundary(Segment segment, FileLease lease, long offset, int position)
+            throws IOException {
+        if (position == 0) {
+            return offset == segment.baseOffset();
+        }
+        BatchPosition previous = segment.find(lease, offset - 1, position);
+        if (previous == null || previous.lastOffset() >= offset) {
+            return false;
+        }
+        try (var scan = scan(segment, lease, previous.position(), position)) {
+            return scan.nextVerified() && scan.nextPosition() == position;
+        }
+    }
+
     /// See [Segment#findLast].
     static @Nullable BatchPosition findLast(Segment segment, FileLease lease, int from, int until)
             throws IOException {

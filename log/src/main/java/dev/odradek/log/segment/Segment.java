@@ -381,22 +381,29 @@ public final class Segment {
         return sizeBytes == 0 ? baseOffset : BatchSearch.nextOffset(this);
     }
 
+    /// Returns the size that the segment has without the batches that end at or after `offset`.
+    ///
+    /// @throws DamagedSegmentException if damage may affect a batch below `offset`
+    public int truncationPosition(long offset) throws IOException {
+        FileLease lease = file.lease();
+        try {
+            return BatchSearch.truncationPosition(this, lease, offset);
+        } finally {
+            lease.release();
+        }
+    }
+
     /// Removes the batches that end at or after `offset`.
     ///
-    /// @return the number of bytes removed
-    public int truncateTo(long offset, long nowMs) throws IOException {
+    /// @param position the [#truncationPosition] of `offset`
+    public void truncateTo(long offset, int position, long nowMs) throws IOException {
         FileLease lease = file.lease();
-        int cut;
         try {
-            BatchPosition first = find(lease, offset, sizeBytes);
             indexes.truncateTo(offset);
-            if (first == null) {
-                cut = 0;
-            } else {
-                cut = sizeBytes - first.position();
-                sizeBytes = first.position();
-                lease.file().truncate(first.position());
-                damage = damage.before(first.position());
+            if (position < sizeBytes) {
+                sizeBytes = position;
+                lease.file().truncate(position);
+                damage = damage.before(position);
                 isTailInFlight = wasZeroCopied && sizeBytes > 0 && !file.replaceIfSmall(sizeBytes);
             }
             if (sizeBytes == 0) {
@@ -409,7 +416,6 @@ public final class Segment {
         } finally {
             lease.release();
         }
-        return cut;
     }
 
     public BatchFileScan scan(FileLease lease, int from, int until, int chunkBytes) {

@@ -336,6 +336,49 @@ final class DamagedLogTest {
         assertThat(log.logEndOffset()).isEqualTo(26);
     }
 
+    /// A repair could not replace these batches, because the leader has other records there.
+    @ParameterizedTest
+    @CsvSource({
+        "ZEROED_START,20",
+        "HIGHER_FIRST_OFFSET,20",
+        "ZEROED_MIDDLE,24",
+        "LENGTH_BIT,24",
+        "MAGIC_BIT,24",
+        "HIGHER_OFFSET,24",
+        "LOWER_OFFSET,24"
+    })
+    void truncatesAtDamageThatStartsAtTheOffset(Damage damage, int offset) throws IOException {
+        damage.apply(file(20, Kind.LOG));
+        byte[] bytes = Files.readAllBytes(file(20, Kind.LOG));
+        byte[] removed = Arrays.copyOfRange(bytes, (offset - 20) * BATCH_BYTES, bytes.length);
+
+        assertThat(log.setAsideFrom(offset)).isTrue();
+
+        assertThat(keptFiles()).anySatisfy(kept -> assertThat(kept).hasBinaryContent(removed));
+        assertThat(log.isDamaged()).isFalse();
+        log.appendAsLeader(batch().ofSize(1, 100), 1, AppendOrigin.CLIENT);
+        assertThat(countFrom(0)).isEqualTo(offset + 1);
+        log = node.killAndRestart();
+        assertThat(log.isDamaged()).isFalse();
+        assertThat(countFrom(0)).isEqualTo(offset + 1);
+    }
+
+    /// The damage starts at offset 24, which must stay in the log.
+    @ParameterizedTest
+    @EnumSource(
+            names = {"ZEROED_MIDDLE", "LENGTH_BIT", "MAGIC_BIT", "HIGHER_OFFSET", "LOWER_OFFSET"})
+    void truncationDoesNotCutDamagedRecordsBelowTheOffset(Damage damage) throws IOException {
+        damage.apply(file(20, Kind.LOG));
+        byte[] damaged = Files.readAllBytes(file(20, Kind.LOG));
+
+        assertThatThrownBy(() -> log.truncateTo(25)).isInstanceOf(LogFailureException.class);
+
+        assertThat(file(20, Kind.LOG)).hasBinaryContent(damaged);
+        assertThat(log.isDamaged()).isTrue();
+        assertThat(log.failure()).isNull();
+        assertThat(log.logEndOffset()).isEqualTo(40);
+    }
+
     @Test
     void loweredEpochOfOneBatchDoesNotChangeTheEpochs() throws IOException {
         for (int i = 0; i < 4; i++) {
