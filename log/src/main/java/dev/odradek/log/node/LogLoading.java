@@ -194,6 +194,19 @@ final class LogLoading {
         return dropped.getOrDefault(directory, List.of());
     }
 
+    /// Returns 0, which stands for an unknown recovery point, instead of an impossible one.
+    private static long recoveryPoint(Path path, long checkpointed) {
+        if (checkpointed < 0) {
+            log.warn(
+                    "Ignoring the negative recovery point {} of {} in {}. No record counts as"
+                            + " flushed if the log needs recovery",
+                    checkpointed,
+                    path,
+                    OffsetCheckpoint.RECOVERY_POINT.fileName());
+        }
+        return Math.max(0, checkpointed);
+    }
+
     private void submit(WorkerPool pool, LogDirectory directory) throws IOException {
         Disk disk = environment.disk();
         Map<TopicPartition, Long> starts = directory.read(OffsetCheckpoint.LOG_START);
@@ -252,7 +265,7 @@ final class LogLoading {
                                     partition,
                                     directory.trust(),
                                     starts.get(partition),
-                                    recoveryPoints.getOrDefault(partition, 0L),
+                                    recoveryPoint(path, recoveryPoints.getOrDefault(partition, 0L)),
                                     known ? summary : null);
                     long highWatermark = highWatermarks.getOrDefault(partition, 0L);
                     Map<TopicPartition, PartitionLog> target =

@@ -420,6 +420,24 @@ final class DamagedLogTest {
                 .hasBinaryContent(Arrays.copyOfRange(before, 4 * BATCH_BYTES, before.length));
     }
 
+    @ParameterizedTest
+    @CsvSource({"-1,false", "-7,true", "-9223372036854775808,false"})
+    void negativeRecoveryPointCountsAsUnknown(long offset, boolean cleanly) throws IOException {
+        stop(cleanly);
+        node.trustsPageCache = false;
+        Files.writeString(
+                path.resolve("recovery-point-offset-checkpoint"),
+                "0\n1\norders 0 " + offset + "\n");
+
+        log = node.start();
+
+        assertThat(log.recoveryPoint()).isBetween(0L, 40L);
+        log.appendAsLeader(batch().ofSize(1, 100), 0, AppendOrigin.CLIENT);
+        log.maintenance().flush();
+        assertThat(log.recoveryPoint()).isEqualTo(41);
+        assertThat(countFrom(0)).isEqualTo(41);
+    }
+
     @Test
     void servesSegmentsAfterFlushedDamageWithoutRecoveryPoint() throws IOException {
         losePowerAndRecoveryPoint(30);
