@@ -3,6 +3,7 @@ package dev.odradek.log;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.moment.LogMoment;
+import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerDecision;
 import dev.odradek.log.producer.ProducerStates;
@@ -63,14 +64,12 @@ final class LogAppender {
             switch (producers.check(append.records(), append.origin(), guard, transactionVersion)) {
                 case ProducerDecision.Accepted accepted -> update = accepted.update();
                 case ProducerDecision.Duplicate(SequenceRange original) -> {
-                    return new AppendOutcome.Duplicate(
-                            original.firstOffset(),
-                            original.lastOffset(),
-                            original.timestampMs(),
-                            state.startOffset);
+                    return duplicateOf(original);
                 }
                 case ProducerDecision.Rejected(var rejection) -> {
-                    return new AppendOutcome.Rejected(rejection.error(), rejection.detail());
+                    return originalOfRebuiltRetry(append) instanceof SequenceRange original
+                            ? duplicateOf(original)
+                            : new AppendOutcome.Rejected(rejection.error(), rejection.detail());
                 }
             }
         }
@@ -94,6 +93,25 @@ final class LogAppender {
                 append.lastOffset(),
                 append.logAppendTimeMs(),
                 state.startOffset);
+    }
+
+    private AppendOutcome duplicateOf(SequenceRange original) {
+        return new AppendOutcome.Duplicate(
+                original.firstOffset(),
+                original.lastOffset(),
+                original.timestampMs(),
+                state.startOffset);
+    }
+
+    private @Nullable SequenceRange originalOfRebuiltRetry(Append append) throws IOException {
+        var scanner = new BatchScanner().over(append.records());
+        return append.origin() == AppendOrigin.CLIENT
+                        && scanner.next()
+                        && producers.possibleOriginalOf(scanner.batch())
+                                instanceof SequenceRange original
+                        && RebuiltRetry.repeats(state, scanner.batch(), original)
+                ? original
+                : null;
     }
 
     private Segment segmentFor(Append append) throws IOException {

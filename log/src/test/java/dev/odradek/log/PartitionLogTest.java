@@ -15,10 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class PartitionLogTest {
@@ -167,6 +170,36 @@ final class PartitionLogTest {
         assertThat(append(batch().producer(7, 0, 0).of("a", "b")))
                 .isEqualTo(new AppendOutcome.Duplicate(0, 1, 1000, 0));
         assertThat(log.logEndOffset()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "GZIP"})
+    void firstTransactionalBatchWithNewTimestampsIsDuplicateOnlyWithSameRecords(
+            Compression compression) {
+        LongFunction<Batches> firstAt =
+                ms -> batch().at(ms).compressed(compression).producer(7, 0, 0).transactional();
+        appendInTransaction(firstAt.apply(1_000).pairs("k=a", "l"));
+        log.roll();
+
+        assertThat(append(firstAt.apply(31_000).pairs("k=a", "l")))
+                .isEqualTo(new AppendOutcome.Duplicate(0, 1, 1_000, 0));
+        assertThat(
+                        List.of(
+                                append(firstAt.apply(31_000).pairs("k=b", "l")),
+                                append(firstAt.apply(31_000).pairs("k=a", "m")),
+                                append(firstAt.apply(31_000).pairs("k=a", "l="))))
+                .hasOnlyElementsOfType(AppendOutcome.Rejected.class);
+
+        // A later producer would commit this batch with its own.
+        append(batch().producer(7, 0, 2).transactional().of("c"));
+        assertThat(append(firstAt.apply(31_000).pairs("k=a", "l")))
+                .isInstanceOf(AppendOutcome.Rejected.class);
+        assertThat(log.logEndOffset()).isEqualTo(3);
+    }
+
+    private void appendInTransaction(ByteBuf records) {
+        var guard = log.startVerification(7, (short) 0, 0, false).guard();
+        log.appendAsLeader(records, 3, AppendOrigin.CLIENT, guard, 0);
     }
 
     @Test

@@ -60,6 +60,8 @@ final class ProducersAgreeWithKafkaTest {
 
     private final List<String> trace = new ArrayList<>();
     private final TreeSet<Long> ends = new TreeSet<>(List.of(0L));
+    // The size of each batch, by base offset.
+    private final Map<Long, Integer> sizes = new HashMap<>();
     private final Map<Long, VerificationGuard> guards = new HashMap<>();
     private final Map<Long, org.apache.kafka.storage.internals.log.VerificationGuard> kafkaGuards =
             new HashMap<>();
@@ -310,6 +312,7 @@ final class ProducersAgreeWithKafkaTest {
             expected = Errors.forException(e).name();
         }
         VerificationGuard guard = guards.getOrDefault(producer, VerificationGuard.NONE);
+        sizes.put(log.logEndOffset(), batch.sizeBytes());
         String actual = text(log.appendAsLeader(records, 0, origin, guard, version));
         trace.add("  " + expected);
         if (isDuplicateOnlyForKafka(batch, expected)) {
@@ -323,21 +326,33 @@ final class ProducersAgreeWithKafkaTest {
     }
 
     /// Returns whether Kafka has acknowledged a transactional batch as a duplicate, although the
-    /// original's transaction has ended, or the batch starts the sequence again much later.
+    /// original's transaction has ended, or the batch starts the sequence again much later with
+    /// other records than the producer's last batch.
     private boolean isDuplicateOnlyForKafka(RecordBatchView batch, String expected) {
         int at = expected.indexOf(" at ");
         if (at < 0 || !batch.isTransactional()) {
             return false;
         }
         long originalMs = Long.parseLong(expected.substring(at + " at ".length()));
-        if (batch.baseSequence() == 0 && batch.maxTimestamp() > originalMs + 1_000) {
+        long offset = Long.parseLong(expected.substring(0, expected.indexOf("..")));
+        if (batch.baseSequence() == 0
+                && batch.maxTimestamp() > originalMs + 1_000
+                && !repeatsLastBatch(batch, offset)) {
             return true;
         }
-        long offset = Long.parseLong(expected.substring(0, expected.indexOf("..")));
         return log.activeProducers().stream()
                 .filter(active -> active.producerId() == batch.producerId())
                 .mapToLong(ActiveProducer::transactionFirstOffset)
                 .noneMatch(firstOffset -> firstOffset >= 0 && firstOffset <= offset);
+    }
+
+    /// Batches of this test with the same number of records and the same size have equal records.
+    private boolean repeatsLastBatch(RecordBatchView batch, long originalOffset) {
+        return sizes.getOrDefault(originalOffset, 0) == batch.sizeBytes()
+                && log.activeProducers().stream()
+                        .anyMatch(active ->
+                                active.producerId() == batch.producerId()
+                                        && active.lastSequence() == batch.lastSequence());
     }
 
     /// Returns whether only Odradek recognizes the batch as a duplicate. Kafka remembers a
@@ -400,6 +415,7 @@ final class ProducersAgreeWithKafkaTest {
             }
             records = batch.ofSize(2, 20);
         }
+        sizes.put(offset, records.readableBytes());
         kafka.log.appendAsFollower(KafkaLog.memoryRecords(records), 0);
         assertThat(log.appendAsFollower(records))
                 .as(this::describeTrace)

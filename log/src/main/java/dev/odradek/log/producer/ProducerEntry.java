@@ -12,7 +12,7 @@ public final class ProducerEntry {
     /// retry is lost.
     static final int BATCHES_KEPT = 10;
 
-    /// How much newer the retry of a batch may be, because some clients set the timestamps again.
+    /// How much newer a batch may be, and count as a retry without a look at its records.
     private static final long RETRY_NEWER_MS_MAX = 1_000;
 
     private final long producerId;
@@ -130,14 +130,35 @@ public final class ProducerEntry {
         if (retry.producerEpoch() == epoch) {
             for (int i = 0; i < batchCount; i++) {
                 SequenceRange batch = batches[i];
-                if (batch.firstSequence() == retry.baseSequence()
-                        && batch.lastSequence() == retry.lastSequence()
-                        && !mayBeOfLaterProducer(retry, batch)) {
+                if (hasSameSequences(retry, batch) && !mayBeOfLaterProducer(retry, batch)) {
                     return batch;
                 }
             }
         }
         return null;
+    }
+
+    /// Returns the newest batch, if it is in the open transaction and has the epoch and the
+    /// sequence numbers of `batch`; otherwise null. If both also have the same records, the
+    /// transaction is right whichever producer has sent `batch`.
+    @Nullable SequenceRange newestOpenBatchLike(RecordBatchView batch) {
+        SequenceRange newest = newestBatch();
+        return newest != null
+                        && batch.isTransactional()
+                        && isInOpenTransaction(newest)
+                        && batch.producerEpoch() == epoch
+                        && hasSameSequences(batch, newest)
+                ? newest
+                : null;
+    }
+
+    private static boolean hasSameSequences(RecordBatchView batch, SequenceRange range) {
+        return range.firstSequence() == batch.baseSequence()
+                && range.lastSequence() == batch.lastSequence();
+    }
+
+    private boolean isInOpenTransaction(SequenceRange batch) {
+        return transactionFirstOffset >= 0 && batch.lastOffset() >= transactionFirstOffset;
     }
 
     /// A coordinator that has lost records assigns epochs again, so a transactional batch with
@@ -147,13 +168,11 @@ public final class ProducerEntry {
     /// No producer retries a batch of an ended transaction. Within the open one, a later producer
     /// starts at sequence 0, and its records have newer timestamps.
     private boolean mayBeOfLaterProducer(RecordBatchView retry, SequenceRange original) {
-        boolean hasEnded =
-                transactionFirstOffset < 0 || original.lastOffset() < transactionFirstOffset;
         boolean startsAgain =
                 retry.baseSequence() == 0
                         && !retry.isLogAppendTime()
                         && retry.maxTimestamp() - RETRY_NEWER_MS_MAX > original.timestampMs();
-        return retry.isTransactional() && (hasEnded || startsAgain);
+        return retry.isTransactional() && (!isInOpenTransaction(original) || startsAgain);
     }
 
     void addBatch(short batchEpoch, SequenceRange batch) {

@@ -121,6 +121,13 @@ public final class ProducerStates {
         return new ProducerDecision.Accepted(update);
     }
 
+    /// Returns the batch that `rejected` would be a duplicate of if both had the same records, or
+    /// null. [#check] sees only the header, and rejects a retry with new timestamps.
+    public synchronized @Nullable SequenceRange possibleOriginalOf(RecordBatchView rejected) {
+        ProducerEntry known = producers.get(rejected.producerId());
+        return known == null ? null : known.newestOpenBatchLike(rejected);
+    }
+
     /// Applies the changes computed by [#check], once the records are in the log.
     ///
     /// @return the transactions that ended, in order; call [#complete] for each
