@@ -519,11 +519,22 @@ final class LogSchedule implements DiskSchedule {
             ModelBatch last = producer.lastBatch;
             if (last != null
                     && last.baseOffset() >= model.startReached()
-                    && (!last.transactional() || producer.transactionFirstOffset >= 0)
                     && !isForgotten(last.lastOffset())) {
-                assertThat(
-                                log.appendAsLeader(
-                                        last.bytes(), model.leaderEpoch(), AppendOrigin.CLIENT))
+                AppendOutcome outcome =
+                        log.appendAsLeader(last.bytes(), model.leaderEpoch(), AppendOrigin.CLIENT);
+                if (last.transactional() && producer.transactionFirstOffset < 0) {
+                    assertThat(outcome)
+                            .as("a retry of %s after the end of its transaction", last)
+                            .isInstanceOfSatisfying(
+                                    AppendOutcome.Rejected.class,
+                                    rejected ->
+                                            assertThat(rejected.error())
+                                                    .isIn(
+                                                            ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                                                            ErrorCode.INVALID_TXN_STATE));
+                    continue;
+                }
+                assertThat(outcome)
                         .as("a retry of %s", last)
                         .isInstanceOfSatisfying(
                                 AppendOutcome.Duplicate.class,
