@@ -16,8 +16,9 @@ public final class ProducerEpochs {
     private final CoordinatorFacts facts;
     // By transactional ID: the newest epoch from InitProducerId. Lower ones are fenced.
     private final Map<String, Short> fencing = new HashMap<>();
-    // By producer ID: the owner with the highest epoch.
-    private final Map<Long, TransactionOwner> highest = new HashMap<>();
+    // By producer ID: the owner with the highest epoch. Copied on write, because baselines share
+    // it.
+    private Map<Long, TransactionOwner> highest = new HashMap<>();
     // By producer ID: the highest epoch that a partition may have had at a loss.
     private final Map<Long, Integer> reusedUntil = new HashMap<>();
     private int losses;
@@ -34,7 +35,7 @@ public final class ProducerEpochs {
     /// The known epochs at the time of a request.
     public final class Baseline {
         private final short fencingEpoch;
-        private final Map<Long, TransactionOwner> highestBefore = Map.copyOf(highest);
+        private final Map<Long, TransactionOwner> highestBefore = highest;
         private final int lossesBefore = losses;
 
         private Baseline(short fencingEpoch) {
@@ -71,6 +72,7 @@ public final class ProducerEpochs {
                 forget(owner);
                 return;
             }
+            highest = new HashMap<>(highest);
             highest.merge(owner.producerId(), owner, (a, b) -> a.epoch() > b.epoch() ? a : b);
             if (isInit) {
                 fencing.merge(owner.transactionalId(), owner.epoch(), (a, b) -> a > b ? a : b);
@@ -88,6 +90,7 @@ public final class ProducerEpochs {
         highest.values().stream()
                 .filter(owner -> isIn(log, owner.transactionalId()))
                 .forEach(this::forget);
+        highest = new HashMap<>(highest);
         highest.values().removeIf(owner -> isIn(log, owner.transactionalId()));
     }
 

@@ -180,7 +180,7 @@ public final class KeyValueLog {
     private boolean contains(long offset) {
         return visible.containsKey(offset)
                 || aborted.contains(offset)
-                || openRecords().containsKey(offset);
+                || open.values().stream().anyMatch(records -> records.containsKey(offset));
     }
 
     private Map<Long, Long> table() {
