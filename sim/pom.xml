@@ -14,7 +14,7 @@
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-base</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
-    <!-- PlantedBugSuite is a base class of tests, and can run a module's unit tests with a planted bug. -->
+    <!-- PlantedBugSuite is a base class of tests, and CheckRunner runs tests with a mutant. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-engine</artifactId></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>

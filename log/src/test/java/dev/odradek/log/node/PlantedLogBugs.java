@@ -30,8 +30,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-3968: a flush does not sync the name of a new segment")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "syncDirectory"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 117, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(FLUSHED_RECORDS_KEPT, 117, LONG),
                     bug(17, "COMPACTED_SEGMENT_NOT_SYNCED")
                             .describedAs(
                                     "like KAFKA-3968: a power loss leaves a gap that passes for compaction")
@@ -58,8 +57,7 @@ final class PlantedLogBugs {
                                     "KAFKA-3968: a flush does not sync the name of a new log's directory")
                             .plantedBy(
                                     dropCall("log.LogFlush", "forceFiles", "syncParentDirectory"))
-                            .foundBy(FLUSHED_LOG_KEPT, 91, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(FLUSHED_LOG_KEPT, 91, LONG),
                     bug(17, "TOPIC_ID_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-3968: records are durable before their topic ID")
@@ -97,8 +95,7 @@ final class PlantedLogBugs {
                                             "log.segment.SegmentIndexes",
                                             "forceWritten",
                                             "forceWritten"))
-                            .foundBy(LOOKUPS_MATCH, 14, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(LOOKUPS_MATCH, 14, BUILD),
                     bug(17, "CHECKPOINT_AHEAD_OF_THE_INDEXES")
                             .describedAs(
                                     "KAFKA-20979 at a roll: the recovery point passes indexes that are not flushed yet")
@@ -121,8 +118,7 @@ final class PlantedLogBugs {
                                             "log.recover.LogRecovery",
                                             "openTrusted",
                                             "readUnflushed"))
-                            .foundBy(EPOCHS_MATCH, 41, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(EPOCHS_MATCH, 41, BUILD),
                     bug(13, "HIGH_WATERMARK_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-1647: the checkpointed high watermark does not survive a hard stop")
@@ -132,8 +128,7 @@ final class PlantedLogBugs {
                                             "write",
                                             "write",
                                             "log.node.PlantedCode#writeHighWatermarksWithoutFlush"))
-                            .foundBy(HIGH_WATERMARK_KEPT, 3, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(HIGH_WATERMARK_KEPT, 3, BUILD),
                     bug(18, "CLEAN_MARK_COMES_BACK")
                             .describedAs(
                                     "KAFKA-10471: the clean shutdown marker reappears after a crash")
@@ -161,8 +156,7 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     dropCall("log.LogFlush", "force", "onSyncError"),
                                     dropCall("log.LogFlush", "flushRolledSoon", "failed"))
-                            .foundBy(LOOKUPS_MATCH, 9729, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(LOOKUPS_MATCH, 9729, LONG),
                     bug(25, "EPOCHS_OF_LOST_RECORDS")
                             .describedAs(
                                     "Redpanda #15112: recovery keeps the epochs of lost records")
@@ -185,8 +179,7 @@ final class PlantedLogBugs {
                     bug(3, "TRUNCATION_NOT_FLUSHED")
                             .describedAs("KAFKA-7164: truncated records reappear after newer ones")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "forceTruncation"))
-                            .foundBy(RECOVERED_RECORDS_MATCH, 2, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(RECOVERED_RECORDS_MATCH, 2, BUILD),
                     bug(25, "TRANSACTION_INDEX_NOT_TRUNCATED")
                             .describedAs(
                                     "Redpanda #29849: an index keeps what was truncated from the log")
@@ -205,8 +198,7 @@ final class PlantedLogBugs {
                                             "log.producer.ProducerStates",
                                             "restartAt",
                                             "deleteUpTo"))
-                            .foundBy(PRODUCERS_MATCH, 1366, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(PRODUCERS_MATCH, 1366, LONG),
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-9892: a power cut loses the producer snapshot of a clean shutdown")
@@ -229,8 +221,7 @@ final class PlantedLogBugs {
                                             "log.node.LogCheckpoints",
                                             "removeStaleEntries",
                                             "writeHighWatermarks"))
-                            .foundBy(HIGH_WATERMARK_KEPT, 27, BUILD)
-                            .missedByUnitTests());
+                            .foundBy(HIGH_WATERMARK_KEPT, 27, BUILD));
 
     /// For [LogSchedule#crashingInCleaner].
     static final List<PlantedBug> IN_CLEANER =
@@ -244,8 +235,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-3968 in the cleaner: the renames of a swap are not synced")
                             .plantedBy(dropCall("log.SegmentSwap", "swap", "syncDirectory"))
-                            .foundBy(RECOVERED_RECORDS_MATCH, 1196, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(RECOVERED_RECORDS_MATCH, 1196, LONG),
                     bug(17, "CLEANED_SEGMENT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-10101 in the cleaner: a segment is swapped in before it is durable")
@@ -287,8 +277,7 @@ final class PlantedLogBugs {
                                             "log.LogMaintenance",
                                             "hasUnflushedFromEarlierProcess",
                                             "hasUnflushedFromEarlierProcess"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 62, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(FLUSHED_RECORDS_KEPT, 62, BUILD),
                     bug(19, "REFUSED_WRITES_NOT_REPEATED")
                             .describedAs(
                                     "PostgreSQL's fsync of 2018: a restart trusts a second flush of failed writes")
@@ -303,8 +292,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "PostgreSQL's fsync of 2018: an error is lost with the process that saw it")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "repeatWrites"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 7, BUILD)
-                            .missedByUnitTests());
+                            .foundBy(FLUSHED_RECORDS_KEPT, 7, BUILD));
 
     /// For [MoveSchedule].
     static final List<PlantedBug> IN_MOVES =

@@ -7,13 +7,6 @@ import java.util.List;
 /// Checks that the random log schedules find planted bugs.
 class PlantedLogBugsTest extends PlantedBugSuite {
     private static final int SEEDS_MAX = 6_000;
-    // These tests run schedules, or reproduce bugs that the schedules found.
-    private static final List<Class<?>> DERIVED_FROM_SCHEDULES =
-            List.of(
-                    FailedWriteBackTest.class,
-                    PowerCutTest.class,
-                    UnforcedAppendTest.class,
-                    LargeIndexTest.class);
 
     @Override
     protected List<Simulation> simulations() {
@@ -42,11 +35,5 @@ class PlantedLogBugsTest extends PlantedBugSuite {
                         seed -> new CheckpointSchedule(seed).run(),
                         SEEDS_MAX,
                         PlantedLogBugs.IN_CHECKPOINTS));
-    }
-
-    @Override
-    protected boolean isUnitTest(String className) {
-        return super.isUnitTest(className)
-                && DERIVED_FROM_SCHEDULES.stream().map(Class::getName).noneMatch(className::equals);
     }
 }

@@ -35,8 +35,7 @@ final class PlantedQuorumBugs {
                                             "write",
                                             "writeAtomically",
                                             "raft.simulation.PlantedQuorumCode#writeWithoutFlush"))
-                            .foundBy(Replica.VOTE_DURABLE, 1, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(Replica.VOTE_DURABLE, 1, BUILD),
                     bug(17, "FETCHED_NOT_DURABLE")
                             .describedAs(
                                     "KAFKA-10101: fetched records count before they are durable")
@@ -72,21 +71,18 @@ final class PlantedQuorumBugs {
                                             "onFetchResponse",
                                             "truncationOffset",
                                             "raft.core.PlantedCore#leadersEnd"))
-                            .foundBy(QuorumWorld.PROGRESS, 255, SEARCH)
-                            .missedByUnitTests(),
+                            .foundBy(QuorumWorld.PROGRESS, 255, SEARCH),
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-9892: the log is deleted before its snapshot is durable")
                             .plantedBy(
                                     dropCall("raft.store.SnapshotWriter", "finish", "force"),
                                     dropCall("raft.store.SnapshotDownload", "finish", "force"))
-                            .foundBy(QuorumWorld.FILES_INTACT, 10, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(QuorumWorld.FILES_INTACT, 10, LONG),
                     bug(17, "METADATA_SEGMENT_NAME_NOT_SYNCED")
                             .describedAs("KAFKA-3968: the name of a new segment is not synced")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "syncDirectory"))
-                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 24, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 24, LONG),
                     bug(1, "VOTER_TRUNCATES_TO_ITS_HIGH_WATERMARK")
                             .describedAs(
                                     "KIP-101: a diverged voter truncates to its high watermark")
@@ -111,8 +107,7 @@ final class PlantedQuorumBugs {
                                             "onFetchResponse",
                                             "truncate",
                                             "raft.core.PlantedCore#commitThenTruncate"))
-                            .foundBy(QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK, 1, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK, 1, BUILD),
                     bug(14, "EPOCH_START_COUNTS_AS_COMMITTED")
                             .describedAs(
                                     "KAFKA-12619, off by one: a leader commits up to the start of its epoch")
@@ -131,8 +126,7 @@ final class PlantedQuorumBugs {
                                             "write",
                                             "writeAtomically",
                                             "raft.simulation.PlantedQuorumCode#writeWithoutSync"))
-                            .foundBy(Replica.VOTE_DURABLE, 1, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(Replica.VOTE_DURABLE, 1, BUILD),
                     bug(17, "LEADERS_RECORDS_NOT_DURABLE")
                             .describedAs(
                                     "KAFKA-10101: a leader's records count before they are durable")
@@ -142,8 +136,7 @@ final class PlantedQuorumBugs {
                                             "drain",
                                             "flush",
                                             "raft.driver.PlantedDriver#countWithoutFlush"))
-                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 3, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 3, LONG),
                     bug(17, "DOWNLOADED_SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-9892: a fetched snapshot replaces the log before it is durable")
@@ -153,8 +146,7 @@ final class PlantedQuorumBugs {
                                             "raft.store.SnapshotDownload",
                                             "finish",
                                             "syncDirectory"))
-                            .foundBy(QuorumWorld.FILES_INTACT, 2, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(QuorumWorld.FILES_INTACT, 2, LONG),
                     bug(25, "LEADER_BEFORE_ALL_IS_APPLIED")
                             .describedAs(
                                     "Redpanda #5090: a leader acts before it has applied what was committed")
@@ -164,8 +156,7 @@ final class PlantedQuorumBugs {
                                             "advance",
                                             "leader",
                                             "raft.driver.PlantedDriver#leaderAtOnce"))
-                            .foundBy(Ledger.APPLIED, 1, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(Ledger.APPLIED, 1, BUILD),
                     bug(11, "START_NOT_MOVED")
                             .describedAs(
                                     "KAFKA-9491: a full truncation leaves the log's start where it was")
@@ -195,15 +186,13 @@ final class PlantedQuorumBugs {
                             .plantedBy(
                                     dropCall(
                                             "raft.store.QuorumStateFile", "write", "syncDirectory"))
-                            .foundBy(Replica.VOTE_DURABLE, 1, BUILD)
-                            .missedByUnitTests(),
+                            .foundBy(Replica.VOTE_DURABLE, 1, BUILD),
                     bug(16, "FOLLOWED_EPOCH_NOT_KEPT")
                             .describedAs(
                                     "KAFKA-16541: the epoch in which a voter follows is not written")
                             .plantedBy(
                                     dropCall("raft.core.QuorumState", "becomeFollower", "persist"))
-                            .foundBy(QuorumChecks.MONOTONE_EPOCH, 2, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(QuorumChecks.MONOTONE_EPOCH, 2, LONG),
                     bug(11, "LOG_KEPT_BESIDE_A_LATER_SNAPSHOT")
                             .describedAs(
                                     "KAFKA-12153: a log that ends before its snapshot continues at its old end")
@@ -212,8 +201,7 @@ final class PlantedQuorumBugs {
                                             "raft.store.MetadataStore",
                                             "open",
                                             "maybeTruncateToLatestSnapshot"))
-                            .foundBy(CatchUpCheck.CAUGHT_UP_IS_CURRENT, 113, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(CatchUpCheck.CAUGHT_UP_IS_CURRENT, 113, LONG),
                     bug(11, "DOWNLOADED_SNAPSHOT_TAKEN_FOR_CURRENT")
                             .describedAs(
                                     "a starting broker acts on a snapshot, without the records after it")
@@ -227,8 +215,7 @@ final class PlantedQuorumBugs {
                             .describedAs(
                                     "KAFKA-12153: a log that restarts after a snapshot keeps its old epochs")
                             .plantedBy(dropStore("log.LogTrimmer", "begin", "epochs"))
-                            .foundBy(QuorumWorld.PROGRESS, 3, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(QuorumWorld.PROGRESS, 3, LONG),
                     bug(18, "METADATA_TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
                                     "Redpanda #9711: records written after a truncation count as flushed")
@@ -239,8 +226,7 @@ final class PlantedQuorumBugs {
                                             "truncateTo",
                                             "dev.odradek.log.LogFlush"),
                                     dropCall("log.LogFlush", "checkOrder", "check"))
-                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 1197, SEARCH)
-                            .missedByUnitTests());
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 1197, SEARCH));
 
     /// For the seeds with [FileDamage].
     static final List<PlantedBug> AFTER_DAMAGE =

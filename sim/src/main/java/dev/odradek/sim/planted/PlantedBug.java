@@ -10,7 +10,6 @@ import java.util.List;
 /// @param description the source of the bug, and its effect
 /// @param invariant the one that a seed must violate
 /// @param seed the first seed to try; if it no longer finds the bug, the following ones are tried
-/// @param isMissedByUnitTests whether the module's unit tests pass with the bug
 public record PlantedBug(
         int fault,
         String name,
@@ -18,8 +17,7 @@ public record PlantedBug(
         List<CodeEdit> edits,
         NamedInvariant invariant,
         long seed,
-        Tier tier,
-        boolean isMissedByUnitTests) {
+        Tier tier) {
 
     /// The run that searches for a bug.
     public enum Tier {
@@ -42,16 +40,11 @@ public record PlantedBug(
         }
 
         public PlantedBug foundBy(NamedInvariant invariant, long seed, Tier tier) {
-            return new PlantedBug(fault, name, description, edits, invariant, seed, tier, false);
+            return new PlantedBug(fault, name, description, edits, invariant, seed, tier);
         }
     }
 
     public static Draft bug(int fault, String name) {
         return new Draft(fault, name, "", List.of());
-    }
-
-    /// The same bug, with the claim that no unit test of the module finds it.
-    public PlantedBug missedByUnitTests() {
-        return new PlantedBug(fault, name, description, edits, invariant, seed, tier, true);
     }
 }

@@ -1,7 +1,6 @@
 package dev.odradek.sim.planted;
 
 import dev.odradek.sim.planted.PlantedBug.Tier;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -12,23 +11,19 @@ import java.util.function.Predicate;
 /// ```
 /// tier TIER          searches for the bugs of one tier
 /// search [NAME...]   searches for these bugs, or all, in ten times as many seeds
-/// units              runs the unit tests with each bug that is marked as missed by them
 /// ```
 ///
 /// `-Dplanted.seed=N` starts each search at seed N instead of the bug's recorded seed.
 /// `-Dplanted.seeds=N` gives up after N seeds.
 final class PlantedBugCommands {
     private static final int SEARCH_FACTOR = 10;
-    private static final Duration UNIT_TESTS_LIMIT = Duration.ofMinutes(20);
 
     private final List<Simulation> simulations;
     private final List<PlantedBug> bugs;
-    private final Predicate<String> isUnitTest;
 
-    PlantedBugCommands(List<Simulation> simulations, Predicate<String> isUnitTest) {
+    PlantedBugCommands(List<Simulation> simulations) {
         this.simulations = simulations;
         this.bugs = simulations.stream().flatMap(each -> each.bugs().stream()).toList();
-        this.isUnitTest = isUnitTest;
     }
 
     /// @return whether every selected bug passed its check
@@ -37,7 +32,6 @@ final class PlantedBugCommands {
         return switch (command.getFirst()) {
             case "tier" -> search(bug -> bug.tier() == Tier.valueOf(arguments.getFirst()), 1);
             case "search" -> search(named(arguments), SEARCH_FACTOR);
-            case "units" -> runUnitTests();
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };
     }
@@ -66,12 +60,6 @@ final class PlantedBugCommands {
                                             bug, Long.getLong("planted.seed", bug.seed()), seeds));
         }
         return passed;
-    }
-
-    private boolean runUnitTests() {
-        List<PlantedBug> marked = bugs.stream().filter(PlantedBug::isMissedByUnitTests).toList();
-        return marked.isEmpty()
-                || checkEach(marked, new UnitTests(isUnitTest, UNIT_TESTS_LIMIT)::miss);
     }
 
     private static boolean checkEach(List<PlantedBug> bugs, Function<PlantedBug, Verdict> check) {

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -21,20 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// The tests of a module's planted bugs. A subclass lists the bugs; it is both a test class and the
 /// main class of the [PlantingJvm] that its tests start.
 public abstract class PlantedBugSuite {
-    static final String LONG = "long";
-
     private static final Duration TIER_LIMIT = Duration.ofMinutes(30);
     private static final Duration ON_REQUEST_LIMIT = Duration.ofHours(4);
-    private static final Pattern RANDOM_TESTS =
-            Pattern.compile("\\.simulation\\.|\\.Random|\\.Planted|Schedule");
 
     /// The module's simulations, with the bugs that each must find.
     protected abstract List<Simulation> simulations();
-
-    /// Whether a class counts as a unit test for [PlantedBug#missedByUnitTests].
-    protected boolean isUnitTest(String className) {
-        return className.endsWith("Test") && !RANDOM_TESTS.matcher(className).find();
-    }
 
     /// Covers all tiers, so that a rename cannot silently disable a bug.
     @TestFactory
@@ -55,7 +45,7 @@ public abstract class PlantedBugSuite {
     }
 
     @Test
-    @Tag(LONG)
+    @Tag("long")
     protected void findsRareAndExpensiveBugs(@TempDir Path directory) throws Exception {
         run(directory, TIER_LIMIT, List.of("tier", Tier.LONG.name()));
     }
@@ -69,21 +59,9 @@ public abstract class PlantedBugSuite {
         run(directory, ON_REQUEST_LIMIT, List.of(command.split(",")));
     }
 
-    @Test
-    @EnabledIfSystemProperty(named = "planted.units", matches = "true")
-    protected void unitTestsMissTheMarkedBugs(@TempDir Path directory) throws Exception {
-        run(directory, ON_REQUEST_LIMIT, List.of("units"));
-    }
-
     /// Runs a command of [PlantedBugCommands], and exits with status 1 if a bug fails its check.
     public final void main(String[] arguments) {
-        // Threads left by a failed unit test would keep the JVM alive.
-        Thread.currentThread()
-                .setUncaughtExceptionHandler((_, failure) -> {
-                    failure.printStackTrace();
-                    System.exit(1);
-                });
-        var commands = new PlantedBugCommands(simulations(), this::isUnitTest);
+        var commands = new PlantedBugCommands(simulations());
         System.exit(commands.run(List.of(arguments)) ? 0 : 1);
     }
 

@@ -3,13 +3,11 @@ package dev.odradek.sim.planted;
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.sim.planted.PlantedBug.Tier;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 /// A suite for [PlantedBugSuiteTest]. Its `BUILD` tier passes, and each bug of the `LONG` tier
 /// fails for a different reason.
@@ -23,31 +21,19 @@ final class AccountBugs extends PlantedBugSuite {
     private static final CodeEdit NO_LIMIT = dropCall(ACCOUNT, "withdraw", "exceedsBalance");
     private static final CodeEdit NO_DEPOSIT = dropStore(ACCOUNT, "deposit", "balance");
 
-    /// Checks deposits only.
-    static final class DepositChecks {
-        @Test
-        void addsDeposit() {
-            var account = new Account();
-            account.deposit(DEPOSIT);
-            assertThat(account.balance()).isEqualTo(DEPOSIT);
-        }
-    }
-
     @Override
     protected List<Simulation> simulations() {
         List<PlantedBug> bugs =
                 List.of(
-                        bug("FRESH_SEED", NO_LIMIT)
-                                .foundBy(NOT_OVERDRAWN, 7, Tier.BUILD)
-                                .missedByUnitTests(),
+                        bug("FRESH_SEED", NO_LIMIT).foundBy(NOT_OVERDRAWN, 7, Tier.BUILD),
                         bug("STALE_SEED", NO_LIMIT).foundBy(NOT_OVERDRAWN, 1, Tier.BUILD),
                         bug("RARE", NO_LIMIT).foundBy(NOT_OVERDRAWN, -20, Tier.LONG),
                         bug("FAILS_ANYWAY", NO_LIMIT)
                                 .foundBy(NOT_OVERDRAWN, ALWAYS_FAILING_SEED, Tier.LONG),
-                        notFound("OTHER_INVARIANT", NO_DEPOSIT).missedByUnitTests(),
+                        notFound("OTHER_INVARIANT", NO_DEPOSIT),
                         notFound("EXCEPTION", checkWith("throwException")),
                         notFound("LINKAGE_ERROR", checkWith("throwLinkageError")),
-                        notFound("MISSING_REPLACEMENT", checkWith("absent")).missedByUnitTests(),
+                        notFound("MISSING_REPLACEMENT", checkWith("absent")),
                         notFound(
                                 "MISSING_CLASS",
                                 dropCall("sim.Absent", "withdraw", "exceedsBalance")),
@@ -60,11 +46,6 @@ final class AccountBugs extends PlantedBugSuite {
                         seed -> seed % 100 == 0,
                         1,
                         List.of(bug("SELECTIVE", NO_LIMIT).foundBy(NOT_OVERDRAWN, 1, Tier.BUILD))));
-    }
-
-    @Override
-    protected boolean isUnitTest(String className) {
-        return className.equals(DepositChecks.class.getName());
     }
 
     static boolean throwException(Account account, long amount) {

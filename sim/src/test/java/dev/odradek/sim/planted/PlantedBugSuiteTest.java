@@ -69,33 +69,10 @@ class PlantedBugSuiteTest {
 
     @Test
     void rejectsUnknownName() {
-        var commands = new PlantedBugCommands(new AccountBugs().simulations(), _ -> false);
+        var commands = new PlantedBugCommands(new AccountBugs().simulations());
 
         assertThatThrownBy(() -> commands.run(List.of("search", "TYPO")))
                 .hasMessageStartingWith("Unknown planted bugs [TYPO]");
-    }
-
-    @Test
-    void checksClaimThatUnitTestsMissBug(@TempDir Path directory) throws Exception {
-        Result result = run(directory, "units");
-
-        assertThat(result.status()).isOne();
-        assertThat(result.output())
-                .contains(
-                        "FRESH_SEED: missed by 1 unit tests",
-                        "FAILED OTHER_INVARIANT: marked as missed, but these fail:"
-                                + " [DepositChecks#addsDeposit with AssertionFailedError]",
-                        "FAILED MISSING_REPLACEMENT: the edit of");
-    }
-
-    @Test
-    void exitsIfUnitTestsFailAndLeaveThread(@TempDir Path directory) throws Exception {
-        Result result =
-                PlantingJvm.run(
-                        directory, Duration.ofMinutes(2), LeakingSuite.class, List.of("units"));
-
-        assertThat(result.status()).isOne();
-        assertThat(result.output()).contains("must pass without a bug", "Checks#leavesThread");
     }
 
     private static Result run(Path directory, String... command) throws Exception {

@@ -144,14 +144,12 @@ final class PlantedClusterBugs {
                             .plantedBy(
                                     dropCall(
                                             "log.node.LogDirectory", "deleteCleanMarker", "delete"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 57, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 57, LONG),
                     bug(30, "PRODUCERS_NOT_TRUNCATED")
                             .describedAs(
                                     "KAFKA-7298: a truncation does not reload the producer state")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "reload"))
-                            .foundBy(History.SEQUENCES_GAPLESS, 721, SEARCH)
-                            .missedByUnitTests(),
+                            .foundBy(History.SEQUENCES_GAPLESS, 721, SEARCH),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
                                     "Redpanda #9711: a truncation keeps the recovery point and the tail of the last segment")

@@ -98,14 +98,6 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(Preset.BALANCER, PlantedBalancerBugs.IN_CALM_CLUSTERS, Trait.CALM));
     }
 
-    /// Excludes the console, net and security tests. They do not exercise replication, and some
-    /// need their own working directory.
-    @Override
-    protected boolean isUnitTest(String className) {
-        return super.isUnitTest(className)
-                && !className.matches(".*\\.(console|net|security)\\..*");
-    }
-
     /// @param needed the traits without which a seed is skipped
     private static Simulation cluster(Preset preset, List<PlantedBug> bugs, Trait... needed) {
         return new Simulation(
