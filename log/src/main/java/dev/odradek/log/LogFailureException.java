@@ -15,6 +15,11 @@ public final class LogFailureException extends RuntimeException {
         super(directory + ": " + detail, cause);
     }
 
+    /// Whether the operation has met a damaged segment, which leaves the rest of the log usable.
+    public boolean isDamage() {
+        return getCause() instanceof DamagedSegmentException;
+    }
+
     /// Returns the known damage at the offset of a failed read, or null if it had another cause.
     public @Nullable DamagedRange damagedRange() {
         return getCause() instanceof DamagedSegmentException damage ? damage.range() : null;

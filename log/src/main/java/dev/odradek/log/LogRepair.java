@@ -110,6 +110,19 @@ public final class LogRepair {
                 .toList();
     }
 
+    /// Returns the highest offset up to `offset` that no damage precedes in its segment. Blocking.
+    ///
+    /// @throws LogFailureException if the segment cannot be read
+    public long intactUpTo(long offset) {
+        SegmentList segments = state.segments;
+        int index = segments.floor(offset);
+        try {
+            return index < 0 ? offset : Math.min(offset, segments.get(index).intactEndOffset());
+        } catch (IOException e) {
+            throw state.health.failedToRead("searching the damage before offset " + offset, e);
+        }
+    }
+
     /// Whether the log is compacted, or has the gaps of an earlier compaction, which may have run
     /// on another replica. May read all batch headers.
     public boolean hasCompactionHistory() throws IOException {

@@ -92,6 +92,17 @@ final class BatchSearch {
         }
     }
 
+    /// See [Segment#intactEndOffset].
+    static long intactEndOffset(Segment segment, FileLease lease) throws IOException {
+        long endOffset = segment.baseOffset();
+        try (var scan = scan(segment, lease, 0, segment.sizeBytes())) {
+            while (scan.nextVerified()) {
+                endOffset = scan.batch().nextOffset();
+            }
+        }
+        return endOffset;
+    }
+
     /// Whether the records below `offset` provably end at `position`.
     private static boolean isBoundary(Segment segment, FileLease lease, long offset, int position)
             throws IOException {

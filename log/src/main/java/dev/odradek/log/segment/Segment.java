@@ -393,6 +393,16 @@ public final class Segment {
         }
     }
 
+    /// Returns the offset after the valid batches at the start of the file, which it reads.
+    public long intactEndOffset() throws IOException {
+        FileLease lease = file.lease();
+        try {
+            return BatchSearch.intactEndOffset(this, lease);
+        } finally {
+            lease.release();
+        }
+    }
+
     /// Removes the batches that end at or after `offset`.
     ///
     /// @param position the [#truncationPosition] of `offset`

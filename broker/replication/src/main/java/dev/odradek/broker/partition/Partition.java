@@ -219,6 +219,12 @@ public final class Partition {
                 && !known.isr().contains(state.context.brokerId());
     }
 
+    /// Whether the latest metadata has this replica in the ISR, or is still unknown.
+    public boolean mayBeInSync() {
+        PartitionRegistration known = state.registration();
+        return known == null || known.isr().contains(state.context.brokerId());
+    }
+
     /// See [PartitionRegistration#isJoining].
     boolean isJoining(int brokerId) {
         PartitionRegistration known = state.registration();

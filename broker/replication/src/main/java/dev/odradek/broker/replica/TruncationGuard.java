@@ -87,15 +87,38 @@ final class TruncationGuard {
     /// @param sample a batch of the leader, or null
     /// @return whether the log changed
     boolean obey(EpochEndOffset report, @Nullable BatchId sample, long offset, long leaderStart) {
-        boolean isCut =
-                isCompactedAway(report, sample)
-                        ? partition.log().truncateTo(offset)
-                        : truncate(offset, leaderStart);
+        boolean isCut;
+        try {
+            isCut =
+                    isCompactedAway(report, sample)
+                            ? partition.log().truncateTo(offset)
+                            : truncate(offset, leaderStart);
+        } catch (LogFailureException e) {
+            if (partition.mayBeInSync() || !e.isDamage()) {
+                throw e;
+            }
+            return cutBeforeDamage(offset);
+        }
         if (isCut) {
             obeyed.add(report);
             hasUncheckedTail = false;
         }
         return isCut;
+    }
+
+    /// Cuts the log before damage that hides the place of the divergence. Its repair may never
+    /// come: the leader may have other records there, or need this replica to commit them. An ISR
+    /// member must keep its committed records, so it waits until it has left the ISR.
+    private boolean cutBeforeDamage(long divergence) {
+        PartitionLog followed = partition.log();
+        boolean changed = followed.setAsideFrom(followed.repair().intactUpTo(divergence));
+        log.warn(
+                "Truncated {} to offset {} instead of {}, because the log is damaged there. The records are fetched again, and the removed bytes are in the .damaged files of {}",
+                followed.topicPartition(),
+                followed.logEndOffset(),
+                divergence,
+                followed.directory());
+        return changed;
     }
 
     /// Whether compaction has removed the disputed records. A replica that has copied the log since

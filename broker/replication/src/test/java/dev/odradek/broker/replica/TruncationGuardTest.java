@@ -1,18 +1,24 @@
 package dev.odradek.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogConfig;
+import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReplicaConfig;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.epoch.EpochEndOffset;
+import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +135,25 @@ class TruncationGuardTest {
 
         assertThat(guard.obey(report, null, 1, 0)).isTrue();
         assertThat(guard.areEpochsRefuted()).isTrue();
+    }
+
+    /// The damage covers offset 0, and thereby hides where offset 1 begins.
+    @Test
+    void cutsBeforeDamageThatHidesTheDivergenceOnceOutOfTheIsr() throws IOException {
+        Path file = SegmentFiles.path(log().directory(), 0, SegmentFiles.Kind.LOG);
+        try (var damaged = cluster.node(1).disk.mount().open(file, Disk.Access.UPDATE)) {
+            damaged.write(ByteBuffer.allocate((int) damaged.sizeBytes() - 1), 0);
+        }
+        var guard = new TruncationGuard(cluster.replica(1, 0), 2);
+        var report = new EpochEndOffset(0, 1);
+        assertThatThrownBy(() -> guard.obey(report, null, 1, 0))
+                .isInstanceOf(LogFailureException.class);
+        assertThat(log().logEndOffset()).isEqualTo(2);
+
+        failOver(LeaderRecoveryState.RECOVERED);
+
+        assertThat(keptFiles()).hasSize(1);
+        assertThat(log().isDamaged()).isFalse();
     }
 
     private void failOver(LeaderRecoveryState state) {
