@@ -210,9 +210,9 @@ public enum Exemption {
     // Groups and share groups
 
     GROUP_STATE_LOST(
-            "CommittedOffsetsKept, OneOwnerPerPartition, GroupsSettle, SettledRecordsStay, NoRecordSkipped, AcknowledgedShareStateKept, DeadLetterAtLeastOnce, RecreatedGroupsServed",
-            "the groups that existed at a permitted loss in their coordinator's log",
-            "The coordinator has forgotten what it acknowledged. New consumer groups must work"),
+            "GroupsSettle, SettledRecordsStay, NoRecordSkipped, AcknowledgedShareStateKept, DeadLetterAtLeastOnce, RecreatedGroupsServed",
+            "the share groups that existed at a permitted loss in their coordinator's log",
+            "The coordinator has forgotten what it acknowledged"),
 
     SHARE_OFFSETS_REUSED(
             "SettledRecordsStay, DeliveryLimitKept, OneHolderPerRecord, DeadLetterAtLeastOnce, AcceptedNeverDeadLettered",

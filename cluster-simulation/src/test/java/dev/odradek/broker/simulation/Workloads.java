@@ -47,7 +47,7 @@ final class Workloads {
                 case RECORD_DELETIONS -> workloads.add(RecordDeletions::ofReadRecords);
                 case QUOTAS -> workloads.add(QuotaWorkload.plan(setup));
                 case STALE_FOLLOWERS -> workloads.add(StaleFollowers.plan(setup));
-                case GROUPS -> workloads.add(GroupWorkload.plan(scenario));
+                case GROUPS -> workloads.add(GroupWorkload::new);
                 case SHARE_GROUPS -> workloads.add(ShareWorkload.plan(scenario, setup));
                 case COMPACTION -> workloads.add(CompactionWorkload.plan(scenario, setup));
                 case BALANCER ->

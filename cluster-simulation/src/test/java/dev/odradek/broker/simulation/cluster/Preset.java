@@ -34,7 +34,6 @@ public enum Preset {
                     entry(Trait.SMALL_SEGMENTS, 60),
                     entry(Trait.TRANSACTIONS, 30),
                     entry(Trait.GROUPS, 10),
-                    entry(Trait.GROUPS_OUTLIVE_LOSS, 100),
                     entry(Trait.SHARE_GROUPS, 5),
                     entry(Trait.DEAD_LETTERS, 2),
                     entry(Trait.UPGRADE, 2),

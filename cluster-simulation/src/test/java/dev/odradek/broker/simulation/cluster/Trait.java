@@ -70,9 +70,6 @@ public enum Trait {
     UPGRADE(0),
     TRANSACTIONS(0),
     GROUPS(0),
-    /// After a loss in their coordinator's log, the groups continue with new members, instead of
-    /// being replaced after the faults. Needs [#GROUPS].
-    GROUPS_OUTLIVE_LOSS(0),
     SHARE_GROUPS(0),
     DEAD_LETTERS(0),
     COMPACTION(0),

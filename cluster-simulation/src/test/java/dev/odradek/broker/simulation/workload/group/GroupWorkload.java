@@ -1,13 +1,10 @@
 package dev.odradek.broker.simulation.workload.group;
 
 import dev.odradek.broker.simulation.cluster.ObservedCoordinators;
-import dev.odradek.broker.simulation.cluster.Scenario;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.cluster.Topics;
-import dev.odradek.broker.simulation.cluster.Trait;
 import dev.odradek.broker.simulation.cluster.Workload;
 import dev.odradek.metadata.Feature;
-import dev.odradek.sim.Exemption;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
@@ -17,51 +14,22 @@ import java.util.List;
 public final class GroupWorkload implements Workload {
     private final SimCluster cluster;
     private final Topics topics;
-    private GroupWork groups;
-    private int generation;
-    private boolean isAbandoned;
+    private final GroupWork groups;
     private boolean hasNewProtocols;
 
-    public static Factory plan(Scenario scenario) {
-        return (cluster, topics) ->
-                new GroupWorkload(cluster, topics, scenario.has(Trait.GROUPS_OUTLIVE_LOSS));
-    }
-
-    private GroupWorkload(SimCluster cluster, Topics topics, boolean outlivesLoss) {
+    public GroupWorkload(SimCluster cluster, Topics topics) {
         this.cluster = cluster;
         this.topics = topics;
-
         this.hasNewProtocols = cluster.setup.level(Feature.STREAMS_VERSION) > 0;
-        this.groups = newGroups();
-        cluster.durability.onLoss((partition, _) -> {
-            if (outlivesLoss) {
-                restartMembers(partition);
-            } else {
-                abandonGroups(partition);
-            }
-        });
+        this.groups = new GroupWork(cluster, List.of("first1", "second1"), null);
+        groups.useClassicUntil(this::hasNewProtocols);
+        topics.onPartition(groups::onPartition);
+        cluster.durability.onLoss((partition, _) -> restartMembers(partition));
     }
 
     private void restartMembers(TopicPartition lost) {
         var facts = new ObservedCoordinators(cluster);
         groups.onLoss(groupId -> lost.equals(facts.logOf(InternalTopics.GROUP_OFFSETS, groupId)));
-    }
-
-    private void abandonGroups(TopicPartition lost) {
-        if (Exemption.GROUP_STATE_LOST.appliesIf(
-                lost.topic().equals(InternalTopics.GROUP_OFFSETS))) {
-            isAbandoned = true;
-            groups.abandon();
-        }
-    }
-
-    private GroupWork newGroups() {
-        generation++;
-        var created =
-                new GroupWork(cluster, List.of("first" + generation, "second" + generation), null);
-        created.useClassicUntil(this::hasNewProtocols);
-        topics.onPartition(created::onPartition);
-        return created;
     }
 
     private boolean hasNewProtocols() {
@@ -93,12 +61,6 @@ public final class GroupWorkload implements Workload {
 
     @Override
     public void checkRecovered() {
-        if (isAbandoned) {
-            isAbandoned = false;
-            groups = newGroups();
-            begin();
-            groups.end();
-        }
         groups.checkSettled();
     }
 
