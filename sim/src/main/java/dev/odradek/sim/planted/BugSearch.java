@@ -62,7 +62,8 @@ final class BugSearch {
         if (control.isPresent()) {
             return Verdict.fail(bug, "seed %d also fails without the bug: %s", seed, control.get());
         }
-        String hint = seed == bug.seed() ? "" : " (the recorded seed is " + bug.seed() + ")";
+        long recorded = bug.recordedSeed().orElse(seed);
+        String hint = seed == recorded ? "" : " (the recorded seed is " + recorded + ")";
         return Verdict.pass(bug, "seed %d violates %s%s", seed, bug.invariant(), hint);
     }
 

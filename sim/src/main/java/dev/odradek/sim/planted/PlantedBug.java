@@ -2,6 +2,7 @@ package dev.odradek.sim.planted;
 
 import dev.odradek.sim.NamedInvariant;
 import java.util.List;
+import java.util.OptionalLong;
 
 /// A known bug, the edits that recreate it, and the invariant that must find it.
 ///
@@ -9,14 +10,14 @@ import java.util.List;
 /// @param name unique within its [PlantedBugSuite]
 /// @param description the source of the bug, and its effect
 /// @param invariant the one that a seed must violate
-/// @param seed the first seed to try; if it no longer finds the bug, the following ones are tried
+/// @param recordedSeed a seed that has found the bug; empty if a search finds it quickly anyway
 public record PlantedBug(
         int fault,
         String name,
         String description,
         List<CodeEdit> edits,
         NamedInvariant invariant,
-        long seed,
+        OptionalLong recordedSeed,
         Tier tier) {
 
     /// The run that searches for a bug.
@@ -39,8 +40,16 @@ public record PlantedBug(
             return new Draft(fault, name, description, List.of(changes));
         }
 
+        public PlantedBug foundBy(NamedInvariant invariant, Tier tier) {
+            return new PlantedBug(
+                    fault, name, description, edits, invariant, OptionalLong.empty(), tier);
+        }
+
+        /// @param seed the first seed to try; if it no longer finds the bug, the following ones are
+        ///   tried
         public PlantedBug foundBy(NamedInvariant invariant, long seed, Tier tier) {
-            return new PlantedBug(fault, name, description, edits, invariant, seed, tier);
+            return new PlantedBug(
+                    fault, name, description, edits, invariant, OptionalLong.of(seed), tier);
         }
     }
 

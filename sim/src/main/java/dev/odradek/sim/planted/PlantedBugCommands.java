@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /// search [NAME...]   searches for these bugs, or all, in ten times as many seeds
 /// ```
 ///
-/// `-Dplanted.seed=N` starts each search at seed N instead of the bug's recorded seed.
+/// `-Dplanted.seed=N` starts each search at seed N instead of the bug's recorded seed, or 1.
 /// `-Dplanted.seeds=N` gives up after N seeds.
 final class PlantedBugCommands {
     private static final int SEARCH_FACTOR = 10;
@@ -55,11 +55,13 @@ final class PlantedBugCommands {
             passed &=
                     checkEach(
                             simulation.bugs().stream().filter(isSelected).toList(),
-                            bug ->
-                                    search.find(
-                                            bug, Long.getLong("planted.seed", bug.seed()), seeds));
+                            bug -> search.find(bug, firstSeedOf(bug), seeds));
         }
         return passed;
+    }
+
+    private static long firstSeedOf(PlantedBug bug) {
+        return Long.getLong("planted.seed", bug.recordedSeed().orElse(1));
     }
 
     private static boolean checkEach(List<PlantedBug> bugs, Function<PlantedBug, Verdict> check) {

@@ -27,6 +27,7 @@ final class AccountBugs extends PlantedBugSuite {
                 List.of(
                         bug("FRESH_SEED", NO_LIMIT).foundBy(NOT_OVERDRAWN, 7, Tier.BUILD),
                         bug("STALE_SEED", NO_LIMIT).foundBy(NOT_OVERDRAWN, 1, Tier.BUILD),
+                        bug("NO_SEED", NO_LIMIT).foundBy(NOT_OVERDRAWN, Tier.BUILD),
                         bug("RARE", NO_LIMIT).foundBy(NOT_OVERDRAWN, -20, Tier.LONG),
                         bug("FAILS_ANYWAY", NO_LIMIT)
                                 .foundBy(NOT_OVERDRAWN, ALWAYS_FAILING_SEED, Tier.LONG),

@@ -22,6 +22,7 @@ class PlantedBugSuiteTest {
                 .contains(
                         "FRESH_SEED: seed 7 violates NotOverdrawn",
                         "STALE_SEED: seed 5 violates NotOverdrawn (the recorded seed is 1)",
+                        "NO_SEED: seed 5 violates NotOverdrawn",
                         "SELECTIVE: seed 100 violates NotOverdrawn (the recorded seed is 1)");
     }
 

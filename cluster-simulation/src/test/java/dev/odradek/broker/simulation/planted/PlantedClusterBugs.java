@@ -17,7 +17,7 @@ import java.util.List;
 
 /// Bugs in replication and idempotence, for simulated clusters with plain clients.
 final class PlantedClusterBugs {
-    static final List<PlantedBug> ALL =
+    static final List<PlantedBug> IN_SHORT_RUNS =
             List.of(
                     bug(1, "TRUNCATED_TO_THE_HIGH_WATERMARK")
                             .describedAs(
@@ -28,7 +28,7 @@ final class PlantedClusterBugs {
                                             "<init>",
                                             "topicId",
                                             "broker.replica.PlantedReplica#truncatedToHighWatermark"))
-                            .foundBy(ReplicaTail.NO_NEEDLESS_TRUNCATION, 4, BUILD),
+                            .foundBy(ReplicaTail.NO_NEEDLESS_TRUNCATION, BUILD),
                     bug(1, "RECOVERED_TO_THE_HIGH_WATERMARK")
                             .describedAs(
                                     "a broker drops the records after its checkpointed high watermark when it starts")
@@ -38,7 +38,7 @@ final class PlantedClusterBugs {
                                             "loadOne",
                                             "highWatermark",
                                             "log.PlantedLog#truncateAndCommit"))
-                            .foundBy(ReplicaTail.NO_NEEDLESS_TRUNCATION, 1, LONG),
+                            .foundBy(ReplicaTail.NO_NEEDLESS_TRUNCATION, LONG),
                     bug(2, "FOREIGN_EPOCH_TRUSTED")
                             .describedAs(
                                     "KIP-279: a follower keeps its end of an epoch that the leader never had")
@@ -48,7 +48,16 @@ final class PlantedClusterBugs {
                                             "truncate",
                                             "truncationOffset",
                                             "broker.replica.PlantedReplica#ownEnd"))
-                            .foundBy(Timeline.PROGRESS, 13, LONG),
+                            .foundBy(Timeline.PROGRESS, LONG),
+                    bug(36, "DUPLICATE_TAKEN_FOR_NEW")
+                            .describedAs(
+                                    "Redpanda #3038: a retried batch is not recognized as a duplicate")
+                            .plantedBy(
+                                    dropCall("log.producer.ProducerStates", "check", "duplicateOf"))
+                            .foundBy(History.SEQUENCES_GAPLESS, LONG));
+
+    static final List<PlantedBug> IN_LONG_RUNS =
+            List.of(
                     bug(8, "COMMITTED_WITHOUT_ENOUGH_REPLICAS")
                             .describedAs(
                                     "KIP-966: the high watermark advances although the ISR is too small")
@@ -107,12 +116,6 @@ final class PlantedClusterBugs {
                                             "hasProducers",
                                             "log.PlantedLog#hasProducersOfLeader"))
                             .foundBy(History.WRITTEN_ONCE, 33, LONG),
-                    bug(36, "DUPLICATE_TAKEN_FOR_NEW")
-                            .describedAs(
-                                    "Redpanda #3038: a retried batch is not recognized as a duplicate")
-                            .plantedBy(
-                                    dropCall("log.producer.ProducerStates", "check", "duplicateOf"))
-                            .foundBy(History.SEQUENCES_GAPLESS, 2, LONG),
                     bug(36, "DUPLICATE_ANSWERED_WITH_ANOTHER_OFFSET")
                             .describedAs(
                                     "Redpanda #3038: the response to a retried batch has the wrong offset")
@@ -120,7 +123,7 @@ final class PlantedClusterBugs {
                                     new CodeEdit(
                                             CodeEdit.Kind.CALL,
                                             "log.LogAppender",
-                                            "append",
+                                            "duplicateOf",
                                             "firstOffset",
                                             "dev.odradek.log.producer.SequenceRange",
                                             "log.PlantedLog#offsetAfterBatch"))

@@ -10,6 +10,7 @@ import dev.odradek.sim.planted.PlantedBug;
 import dev.odradek.sim.planted.PlantedBugSuite;
 import dev.odradek.sim.planted.Simulation;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Checks that the cluster simulations find planted bugs.
 class PlantedClusterBugsTest extends PlantedBugSuite {
@@ -36,22 +37,26 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                                         .run(),
                         MAX_SHORT_SEEDS,
                         PlantedRevertedFixes.AMONG_RIVALS),
-                cluster(Preset.PLAIN, PlantedClusterBugs.ALL),
+                cluster(Preset.PLAIN, PlantedClusterBugs.IN_LONG_RUNS),
                 cluster(Preset.LOSSES, PlantedClusterBugs.UNDER_FREQUENT_FAULTS),
                 cluster(
                         Preset.LOSSES,
                         PlantedClusterBugs.AFTER_UNCLEAN_ELECTIONS,
                         Trait.UNCLEAN_ELECTIONS),
+                shortRuns(PlantedClusterBugs.IN_SHORT_RUNS),
                 cluster(Preset.LOSSES, PlantedLossBugs.ALL),
-                cluster(Preset.DAMAGE, PlantedLossBugs.IN_REPAIRS),
-                cluster(Preset.TRANSACTIONS, PlantedTransactionBugs.ALL),
+                shortRuns(PlantedLossBugs.IN_REPAIRS, Trait.SCRUB),
+                shortRuns(PlantedTransactionBugs.IN_SHORT_RUNS, Trait.TRANSACTIONS),
+                longRuns(PlantedTransactionBugs.IN_LONG_RUNS, Trait.TRANSACTIONS),
                 cluster(
                         Preset.COORDINATORS,
                         PlantedTransactionBugs.UNDER_CHURN,
                         Trait.TRANSACTIONS),
-                cluster(Preset.GROUPS, PlantedGroupBugs.ALL),
+                shortRuns(PlantedGroupBugs.IN_SHORT_RUNS, Trait.GROUPS),
+                longRuns(PlantedGroupBugs.IN_LONG_RUNS, Trait.GROUPS),
                 cluster(Preset.COORDINATORS, PlantedGroupBugs.UNDER_CHURN, Trait.GROUPS),
-                cluster(Preset.SHARES, PlantedShareBugs.ALL),
+                shortRuns(PlantedShareBugs.IN_SHORT_RUNS, Trait.SHARE_GROUPS, Trait.DEAD_LETTERS),
+                cluster(Preset.SHARES, PlantedShareBugs.IN_LONG_RUNS),
                 cluster(
                         Preset.COORDINATORS,
                         PlantedShareBugs.AFTER_UNCLEAN_ELECTIONS,
@@ -59,20 +64,18 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         Trait.UNCLEAN_ELECTIONS,
                         Trait.CALM),
                 cluster(Preset.UPGRADES, PlantedUpgradeBugs.ALL),
-                cluster(Preset.PIPELINE, PlantedPipelineBugs.ALL),
-                cluster(
-                        Preset.ALL,
-                        PlantedPipelineBugs.WITH_DEAD_LETTERS,
-                        Trait.QUOTAS,
-                        Trait.SHARE_GROUPS,
-                        Trait.DEAD_LETTERS),
+                shortRuns(PlantedPipelineBugs.IN_SHORT_RUNS, Trait.QUOTAS),
+                cluster(Preset.PIPELINE, PlantedPipelineBugs.IN_LONG_RUNS),
+                shortRuns(PlantedPipelineBugs.WITH_DEAD_LETTERS, Trait.QUOTAS, Trait.DEAD_LETTERS),
                 cluster(Preset.SLOW, PlantedSlowBugs.ALL),
                 cluster(Preset.SLOW, PlantedSlowBugs.WITH_ONE_REPLICA, Trait.ONE_REPLICA),
                 cluster(Preset.COMPACTION, PlantedCompactionBugs.ALL),
-                cluster(Preset.REGISTRY, PlantedRegistryBugs.ALL),
-                cluster(Preset.LEGACY, PlantedLegacyBugs.ALL),
-                cluster(Preset.MIRROR, PlantedMirrorBugs.ALL),
-                cluster(Preset.TIERING, PlantedTierBugs.ALL),
+                shortRuns(PlantedRegistryBugs.ALL, Trait.REGISTRY),
+                shortRuns(PlantedLegacyBugs.ALL, Trait.LEGACY_CLIENTS, Trait.TRANSACTIONS),
+                shortRuns(PlantedMirrorBugs.IN_SHORT_RUNS, Trait.MIRROR),
+                cluster(Preset.MIRROR, PlantedMirrorBugs.IN_LONG_RUNS),
+                shortRuns(PlantedTierBugs.IN_SHORT_RUNS, Trait.TIERING),
+                cluster(Preset.TIERING, PlantedTierBugs.IN_LONG_RUNS),
                 cluster(
                         Preset.TIERING,
                         PlantedTierBugs.AFTER_UNCLEAN_ELECTIONS,
@@ -96,6 +99,20 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         PlantedHandoverBugsTest.IN_DEMOTIONS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.WITH_TWO_LOG_DIRS, Trait.TWO_LOG_DIRS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.IN_CALM_CLUSTERS, Trait.CALM));
+    }
+
+    /// Searches the default sweep. Its seeds change too often to be worth recording.
+    private static Simulation shortRuns(List<PlantedBug> bugs, Trait... added) {
+        return new Simulation(runWith(Preset.DEFAULT, added), MAX_SHORT_SEEDS, bugs);
+    }
+
+    private static Simulation longRuns(List<PlantedBug> bugs, Trait... added) {
+        return new Simulation(runWith(Preset.PLAIN, added), MAX_SEEDS, bugs);
+    }
+
+    private static Simulation.Run runWith(Preset preset, Trait... added) {
+        List<String> names = Stream.of(added).map(Trait::name).toList();
+        return seed -> new ClusterRun(new Recipe(preset, seed, MAX_BROKERS).with(names)).run();
     }
 
     /// @param needed the traits without which a seed is skipped

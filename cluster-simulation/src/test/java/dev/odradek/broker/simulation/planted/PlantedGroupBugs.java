@@ -18,13 +18,13 @@ final class PlantedGroupBugs {
     private static final String RECONCILIATION = "groups.consumer.Reconciliation";
     private static final String TASK_RECONCILIATION = "groups.streams.TaskReconciliation";
 
-    static final List<PlantedBug> ALL =
+    static final List<PlantedBug> IN_SHORT_RUNS =
             List.of(
                     bug(REBALANCES, "GIVEN_BEFORE_IT_IS_REVOKED")
                             .describedAs(
                                     "KIP-848: a partition is assigned while another member still owns it")
                             .plantedBy(dropCall(RECONCILIATION, "advance", "isOwned"))
-                            .foundBy(GroupHistory.ONE_OWNER, 3, LONG),
+                            .foundBy(GroupHistory.ONE_OWNER, LONG),
                     bug(MOVED_COORDINATORS, "SESSIONS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead members")
@@ -33,13 +33,42 @@ final class PlantedGroupBugs {
                                             "groups.consumer.ConsumerGroups",
                                             "onLoaded",
                                             "startTimers"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 3, LONG),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, LONG),
                     bug(REBALANCES, "PARTITIONS_OF_THE_GONE_KEPT")
                             .describedAs(
                                     "KAFKA-8069: the partitions of a removed member are not reassigned")
                             .plantedBy(
                                     dropCall("groups.consumer.Members", "remove", "maybeBumpEpoch"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 4, LONG),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, LONG),
+                    bug(REBALANCES, "CLASSIC_MEMBERS_NOT_TOLD")
+                            .describedAs("KIP-848: classic members are not notified of a rebalance")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.consumer.ClassicMembers",
+                                            "heartbeat",
+                                            "mustRejoin"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, LONG),
+                    bug(MOVED_COORDINATORS, "GROUPS_NOT_LOADED")
+                            .describedAs(
+                                    "AutoMQ #437: a new coordinator does not load groups and offsets")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.coordinator.ShardLoader",
+                                            "replayRecord",
+                                            "replay"))
+                            .foundBy(GroupHistory.OFFSETS_KEPT, LONG),
+                    bug(MOVED_COORDINATORS, "STREAMS_SESSIONS_FORGOTTEN")
+                            .describedAs(
+                                    "KAFKA-12890: a new coordinator never expires dead threads")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.streams.StreamsGroups",
+                                            "onLoaded",
+                                            "startTimers"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, LONG));
+
+    static final List<PlantedBug> IN_LONG_RUNS =
+            List.of(
                     bug(REBALANCES, "PARTITIONS_OF_THE_SILENT_KEPT")
                             .describedAs(
                                     "KAFKA-8069: an expired classic member causes no rebalance")
@@ -58,23 +87,6 @@ final class PlantedGroupBugs {
                                             "of",
                                             "dev.odradek.groups.heartbeat.TopicHashCache"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 30, SEARCH),
-                    bug(REBALANCES, "CLASSIC_MEMBERS_NOT_TOLD")
-                            .describedAs("KIP-848: classic members are not notified of a rebalance")
-                            .plantedBy(
-                                    dropCall(
-                                            "groups.consumer.ClassicMembers",
-                                            "heartbeat",
-                                            "mustRejoin"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 3, LONG),
-                    bug(MOVED_COORDINATORS, "GROUPS_NOT_LOADED")
-                            .describedAs(
-                                    "AutoMQ #437: a new coordinator does not load groups and offsets")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.coordinator.ShardLoader",
-                                            "replayRecord",
-                                            "replay"))
-                            .foundBy(GroupHistory.OFFSETS_KEPT, 1, LONG),
                     bug(REBALANCES, "TASK_GIVEN_BEFORE_IT_IS_REVOKED")
                             .describedAs(
                                     "KIP-1071: a task is assigned while another member still runs it")
@@ -114,15 +126,6 @@ final class PlantedGroupBugs {
                             .plantedBy(
                                     dropCall("groups.streams.StreamsMembers", "remove", "append"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 49, SEARCH),
-                    bug(MOVED_COORDINATORS, "STREAMS_SESSIONS_FORGOTTEN")
-                            .describedAs(
-                                    "KAFKA-12890: a new coordinator never expires dead threads")
-                            .plantedBy(
-                                    dropCall(
-                                            "groups.streams.StreamsGroups",
-                                            "onLoaded",
-                                            "startTimers"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 8, LONG),
                     bug(REBALANCES, "NEW_TASKS_NOT_SEEN")
                             .describedAs(
                                     "KIP-1071: the tasks of added partitions are never assigned")

@@ -25,7 +25,7 @@ public final class PlantedLegacyBugs {
                                             "delayed",
                                             "delayed",
                                             "broker.simulation.planted.PlantedLegacyBugs#finishEarly"))
-                            .foundBy(LegacyProducer.STORED_IN_ORDER, 1, BUILD),
+                            .foundBy(LegacyProducer.STORED_IN_ORDER, BUILD),
                     bug(44, "LAST_WRAPPER_DROPPED")
                             .describedAs("An old consumer misses the end of a compressed batch")
                             .plantedBy(
@@ -33,7 +33,7 @@ public final class PlantedLegacyBugs {
                                             "wire.legacy.DownConverter",
                                             "endWrapper",
                                             "wrappedRecords"))
-                            .foundBy(LegacyConsumer.READS_THE_LOG, 1, LONG),
+                            .foundBy(LegacyConsumer.READS_THE_LOG, LONG),
                     bug(44, "MARKER_STALLS_OLD_CONSUMER")
                             .describedAs(
                                     "A fetch that reads only a marker returns nothing, each time")
@@ -42,7 +42,7 @@ public final class PlantedLegacyBugs {
                                             "broker.request.legacy.FetchedPartition",
                                             "add",
                                             "hasSkipped"))
-                            .foundBy(LegacyConsumer.NEVER_STUCK, 1, LONG));
+                            .foundBy(LegacyConsumer.NEVER_STUCK, LONG));
 
     private PlantedLegacyBugs() {}
 

@@ -24,11 +24,11 @@ final class PlantedLossBugs {
                     bug(26, "SCRUB_FINDS_NOTHING")
                             .describedAs("damage stays until a client reads it")
                             .plantedBy(dropCall("log.SegmentCheck", "step", "record"))
-                            .foundBy(ScrubWorkload.DAMAGE_IS_REPAIRED, 1, LONG),
+                            .foundBy(ScrubWorkload.DAMAGE_IS_REPAIRED, LONG),
                     bug(26, "INTACT_INDEX_TAKEN_FOR_SHORTENED")
                             .describedAs("the scrub reports damage in intact logs")
                             .plantedBy(dropCall("log.SegmentCheck", "result", "sizeBytes"))
-                            .foundBy(ScrubWorkload.NO_FALSE_DAMAGE, 1, LONG));
+                            .foundBy(ScrubWorkload.NO_FALSE_DAMAGE, LONG));
 
     static final List<PlantedBug> ALL =
             List.of(

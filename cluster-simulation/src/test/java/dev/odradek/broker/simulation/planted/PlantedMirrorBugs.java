@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Bugs in copying from another cluster, and in stopping a mirror.
 public final class PlantedMirrorBugs {
-    static final List<PlantedBug> ALL =
+    static final List<PlantedBug> IN_SHORT_RUNS =
             List.of(
                     bug(138, "PRODUCER_IDS_COPIED_UNCHANGED")
                             .describedAs(
@@ -35,7 +35,7 @@ public final class PlantedMirrorBugs {
                                             "broker.partition.CopiedBatches",
                                             "defect",
                                             "hasProducerId"))
-                            .foundBy(MirrorClients.PRODUCER_IDS_APART, 1, BUILD),
+                            .foundBy(MirrorClients.PRODUCER_IDS_APART, BUILD),
                     bug(139, "MIRROR_START_STAYS")
                             .describedAs(
                                     "Redpanda #30996: the log start does not follow the source's")
@@ -44,13 +44,13 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.copy.PartitionCopy",
                                             "needs",
                                             "isTrimDue"))
-                            .foundBy(MirrorWorkload.CATCHES_UP, 2, LONG),
+                            .foundBy(MirrorWorkload.CATCHES_UP, LONG),
                     bug(141, "CLEAN_ELECTION_HALTS_MIRROR")
                             .describedAs("A new leader of the source is taken for a truncated one")
                             .plantedBy(
                                     dropCall(
                                             "broker.mirror.copy.Exchange", "onEpochs", "endOffset"))
-                            .foundBy(MirrorWorkload.HALTS_ONLY_WITH_CAUSE, 1, LONG),
+                            .foundBy(MirrorWorkload.HALTS_ONLY_WITH_CAUSE, LONG),
                     bug(143, "OFFSETS_COPIED_BEFORE_RECORDS")
                             .describedAs("KAFKA-12468: group offsets do not wait for the records")
                             .plantedBy(
@@ -63,16 +63,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.groups.GroupFollower",
                                             "finish",
                                             "requireVerified"))
-                            .foundBy(MirrorClients.OFFSETS_BEHIND_DATA, 8, LONG),
-                    bug(144, "EXPIRED_RECORDS_SKIPPED")
-                            .describedAs(
-                                    "The copy continues at the log start that has overtaken it")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.mirror.copy.HistoryCheck",
-                                            "onTail",
-                                            "isOvertaken"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, 11, LONG),
+                            .foundBy(MirrorClients.OFFSETS_BEHIND_DATA, LONG),
                     bug(145, "FOREIGN_CONTROL_BATCH_COPIED")
                             .describedAs("Another vendor's control batch becomes part of the copy")
                             .plantedBy(
@@ -84,7 +75,7 @@ public final class PlantedMirrorBugs {
                                             "broker.partition.CopiedRecords",
                                             "defect",
                                             "isControl"))
-                            .foundBy(MirroredPartition.MATCHES_SOURCE, 1, LONG),
+                            .foundBy(MirroredPartition.MATCHES_SOURCE, LONG),
                     bug(145, "CLIENT_WRITES_TO_MIRROR")
                             .describedAs(
                                     "A mirror accepts a client's batch, and the copier continues after it")
@@ -97,7 +88,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.copy.HistoryCheck",
                                             "compare",
                                             "contradicts"))
-                            .foundBy(MirroredPartition.ONE_WRITER, 1, LONG),
+                            .foundBy(MirroredPartition.ONE_WRITER, LONG),
                     bug(145, "PLANNED_STOP_ABORTS")
                             .describedAs("A planned stop does not wait for open transactions")
                             .plantedBy(
@@ -106,7 +97,7 @@ public final class PlantedMirrorBugs {
                                             "catchUp",
                                             "requireStable",
                                             "broker.simulation.planted.PlantedMirrorBugs#assumeStable"))
-                            .foundBy(MirrorWorkload.PLANNED_STOP_LOSES_NOTHING, 22, LONG),
+                            .foundBy(MirrorWorkload.PLANNED_STOP_LOSES_NOTHING, LONG),
                     bug(145, "STOP_LEAVES_TRANSACTION_OPEN")
                             .describedAs("A stop overlooks the copied transactions")
                             .plantedBy(
@@ -118,7 +109,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.topics.StopAttempt",
                                             "keepStable",
                                             "drop"))
-                            .foundBy(MirroredPartition.STOP_ENDS_TRANSACTIONS, 5, LONG),
+                            .foundBy(MirroredPartition.STOP_ENDS_TRANSACTIONS, LONG),
                     bug(145, "COPIER_FETCHES_AS_FOLLOWER")
                             .describedAs(
                                     "The copier's fetches count towards the source's high watermark")
@@ -128,7 +119,19 @@ public final class PlantedMirrorBugs {
                                             "fetch",
                                             "minBytes",
                                             "broker.simulation.planted.PlantedMirrorBugs#asFollower"))
-                            .foundBy(SourceBroker.SOURCE_UNTOUCHED, 1, LONG));
+                            .foundBy(SourceBroker.SOURCE_UNTOUCHED, LONG));
+
+    static final List<PlantedBug> IN_LONG_RUNS =
+            List.of(
+                    bug(144, "EXPIRED_RECORDS_SKIPPED")
+                            .describedAs(
+                                    "The copy continues at the log start that has overtaken it")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.mirror.copy.HistoryCheck",
+                                            "onTail",
+                                            "isOvertaken"))
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, 11, LONG));
 
     private PlantedMirrorBugs() {}
 

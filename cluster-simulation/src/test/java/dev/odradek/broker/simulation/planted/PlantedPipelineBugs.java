@@ -22,19 +22,12 @@ final class PlantedPipelineBugs {
     private static final String WEIGHT = "broker.dispatch.heap.RequestWeight";
     private static final String PLANTED = "broker.pipeline.PlantedPipeline#";
 
-    static final List<PlantedBug> ALL =
+    static final List<PlantedBug> IN_SHORT_RUNS =
             List.of(
-                    bug(60, "RESPONSE_REWRITTEN_IN_FLIGHT")
-                            .describedAs(
-                                    "KAFKA-18723: a follower appends batches that replaced those of a response")
-                            .plantedBy(
-                                    dropCall("log.LogSlice", "isTruncated", "getAsBoolean"),
-                                    dropCall("broker.replica.FetchedEpochs", "acceptable", "next"))
-                            .foundBy(ReplicaContents.LOGS_MATCH, 50, LONG),
                     bug(119, "RESPONSES_OVERTAKE")
                             .describedAs("A response leaves before those of earlier requests")
                             .plantedBy(replaceCall(OUTSTANDING, "add", "add", PLANTED + "addFirst"))
-                            .foundBy(PipelineChecks.RESPONSES_IN_ORDER, 1, BUILD),
+                            .foundBy(PipelineChecks.RESPONSES_IN_ORDER, BUILD),
                     bug(119, "REQUEST_OVERTAKES_APPEND")
                             .describedAs("A request starts during the appends of an earlier one")
                             .plantedBy(
@@ -43,7 +36,7 @@ final class PlantedPipelineBugs {
                                             "add",
                                             "isIdle",
                                             PLANTED + "alwaysIdle"))
-                            .foundBy(PipelineChecks.REQUESTS_START_IN_ORDER, 1, BUILD),
+                            .foundBy(PipelineChecks.REQUESTS_START_IN_ORDER, BUILD),
                     bug(45, "REQUEST_HEADER_MISSING")
                             .describedAs("The dispatcher throws while it reads a request")
                             .plantedBy(
@@ -51,56 +44,42 @@ final class PlantedPipelineBugs {
                                             "broker.dispatch.RequestDispatcher",
                                             "dispatch",
                                             "read"))
-                            .foundBy(PipelineChecks.NO_BUG, 1, BUILD),
+                            .foundBy(PipelineChecks.NO_BUG, BUILD),
                     bug(45, "OUTSTANDING_REQUESTS_UNLIMITED")
                             .describedAs("A connection is read however many responses are pending")
                             .plantedBy(dropCall(PIPELINE, "onFrame", "pauseIfAtLimit"))
-                            .foundBy(PipelineChecks.OUTSTANDING_BOUNDED, 2, LONG),
+                            .foundBy(PipelineChecks.OUTSTANDING_BOUNDED, LONG),
                     bug(45, "CONNECTION_STAYS_PAUSED")
                             .describedAs(
                                     "A connection that has reached its limit is never read again")
                             .plantedBy(dropCall(OUTSTANDING, "resumeIfBelowLimits", "lift"))
-                            .foundBy(Timeline.PROGRESS, 1, LONG),
+                            .foundBy(Timeline.PROGRESS, LONG),
                     bug(45, "REQUEST_MEMORY_LEAKED")
                             .describedAs("A completed request stays charged")
                             .plantedBy(dropCall(PIPELINE, "onOutcome", "uncharge"))
-                            .foundBy(PipelineChecks.MEMORY_RETURNED, 1, LONG),
+                            .foundBy(PipelineChecks.MEMORY_RETURNED, LONG),
                     bug(45, "HEAP_SHARE_IGNORED")
                             .describedAs("A request is parsed although its user has no heap left")
                             .plantedBy(
                                     replaceCall(WEIGHT, "growTo", "tryClaim", PLANTED + "hold"),
                                     replaceCall(WEIGHT, "finish", "tryClaim", PLANTED + "hold"))
-                            .foundBy(PipelineChecks.HEAP_SHARE_HOLDS, 1, LONG),
+                            .foundBy(PipelineChecks.HEAP_SHARE_HOLDS, LONG),
                     bug(45, "HEAP_WAIT_NEVER_ENDS")
                             .describedAs(
                                     "A connection that has waited for heap is never read again")
                             .plantedBy(dropCall(HEAP_WAIT, "end", "lift"))
-                            .foundBy(Timeline.PROGRESS, 1, LONG),
-                    bug(119, "REQUESTS_BEHIND_HEAP_WAIT_DISCARDED")
-                            .describedAs(
-                                    "A client that disconnects during a wait for heap loses its last requests")
-                            .plantedBy(dropCall(HEAP_WAIT, "onClosed", "lift"))
-                            .foundBy(PipelineChecks.RECEIVED_REQUESTS_READ, 1, LONG),
+                            .foundBy(Timeline.PROGRESS, LONG),
                     bug(45, "UNSENT_RESPONSES_LEAKED")
                             .describedAs(
                                     "A closed connection keeps the rest of a partly sent response")
                             .plantedBy(
                                     dropCall("broker.pipeline.ResponseWriter", "onClosed", "close"))
-                            .foundBy(PipelineChecks.MEMORY_RETURNED, 3, LONG),
+                            .foundBy(PipelineChecks.MEMORY_RETURNED, LONG),
                     bug(119, "THROTTLED_CONNECTION_READ")
                             .describedAs(
                                     "KIP-219: a client that ignores its throttle time is served")
                             .plantedBy(dropCall(PIPELINE, "throttle", "hold"))
-                            .foundBy(PipelineChecks.THROTTLED_CLIENTS_WAIT, 1, BUILD),
-                    bug(119, "QUOTA_CHANGE_RESETS_USAGE")
-                            .describedAs("A changed limit gives its clients a new burst")
-                            .plantedBy(
-                                    replaceCall(
-                                            "broker.security.quota.QuotaUsage",
-                                            "changeLimit",
-                                            "changeRate",
-                                            PLANTED + "resetUsage"))
-                            .foundBy(ProduceRateProbe.PRODUCE_QUOTA_HOLDS, 7, LONG),
+                            .foundBy(PipelineChecks.THROTTLED_CLIENTS_WAIT, BUILD),
                     bug(119, "EVERY_FETCH_ADMITTED")
                             .describedAs(
                                     "Each new consumer gets a batch although the quota is exhausted")
@@ -109,7 +88,7 @@ final class PlantedPipelineBugs {
                                             "broker.security.quota.ClientQuotas",
                                             "begin",
                                             "beginFetch"))
-                            .foundBy(FetchRateProbe.FETCH_QUOTA_HOLDS, 2, LONG),
+                            .foundBy(FetchRateProbe.FETCH_QUOTA_HOLDS, LONG),
                     bug(119, "THROTTLED_REQUESTS_DISCARDED")
                             .describedAs(
                                     "The last requests of a throttled client are lost when it disconnects")
@@ -119,7 +98,31 @@ final class PlantedPipelineBugs {
                                             "onClosed",
                                             "lift",
                                             PLANTED + "liftUnlessThrottled"))
-                            .foundBy(PipelineChecks.RECEIVED_REQUESTS_READ, 1, LONG));
+                            .foundBy(PipelineChecks.RECEIVED_REQUESTS_READ, LONG));
+
+    static final List<PlantedBug> IN_LONG_RUNS =
+            List.of(
+                    bug(60, "RESPONSE_REWRITTEN_IN_FLIGHT")
+                            .describedAs(
+                                    "KAFKA-18723: a follower appends batches that replaced those of a response")
+                            .plantedBy(
+                                    dropCall("log.LogSlice", "isTruncated", "getAsBoolean"),
+                                    dropCall("broker.replica.FetchedEpochs", "acceptable", "next"))
+                            .foundBy(ReplicaContents.LOGS_MATCH, 50, LONG),
+                    bug(119, "REQUESTS_BEHIND_HEAP_WAIT_DISCARDED")
+                            .describedAs(
+                                    "A client that disconnects during a wait for heap loses its last requests")
+                            .plantedBy(dropCall(HEAP_WAIT, "onClosed", "lift"))
+                            .foundBy(PipelineChecks.RECEIVED_REQUESTS_READ, 1, LONG),
+                    bug(119, "QUOTA_CHANGE_RESETS_USAGE")
+                            .describedAs("A changed limit gives its clients a new burst")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.security.quota.QuotaUsage",
+                                            "changeLimit",
+                                            "changeRate",
+                                            PLANTED + "resetUsage"))
+                            .foundBy(ProduceRateProbe.PRODUCE_QUOTA_HOLDS, 7, LONG));
 
     static final List<PlantedBug> WITH_DEAD_LETTERS =
             List.of(
@@ -130,7 +133,7 @@ final class PlantedPipelineBugs {
                                             "broker.security.quota.InterNodeTraffic",
                                             "includes",
                                             "claimsToBeBroker"))
-                            .foundBy(PipelineChecks.BROKERS_NOT_THROTTLED, 80, LONG));
+                            .foundBy(PipelineChecks.BROKERS_NOT_THROTTLED, LONG));
 
     private PlantedPipelineBugs() {}
 }

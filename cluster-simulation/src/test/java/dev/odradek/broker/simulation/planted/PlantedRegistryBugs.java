@@ -29,7 +29,7 @@ public final class PlantedRegistryBugs {
                                             "broker.registry.topic.OwnBatches",
                                             "encode",
                                             "producer"))
-                            .foundBy(RegistryHistory.SERIAL_HISTORY, 1, LONG),
+                            .foundBy(RegistryHistory.SERIAL_HISTORY, LONG),
                     bug(121, "REGISTRY_FORGETS_THE_IDS_OF_DELETED_SCHEMAS")
                             .describedAs("The next ID follows from the schemas that still exist")
                             .plantedBy(
@@ -38,7 +38,7 @@ public final class PlantedRegistryBugs {
                                             "added",
                                             "highestId",
                                             OWN + "highestExistingId"))
-                            .foundBy(RegistryHistory.ONE_SCHEMA_PER_ID, 1, LONG),
+                            .foundBy(RegistryHistory.ONE_SCHEMA_PER_ID, LONG),
                     bug(122, "REGISTRY_TAKES_ANOTHER_BATCH_FOR_ITS_OWN")
                             .describedAs("A batch that has lost its race is acknowledged")
                             .plantedBy(
@@ -47,7 +47,7 @@ public final class PlantedRegistryBugs {
                                             "decide",
                                             "nextLong",
                                             OWN + "sameNonce"))
-                            .foundBy(RegistryHistory.READ_YOUR_WRITES, 2, LONG),
+                            .foundBy(RegistryHistory.READ_YOUR_WRITES, LONG),
                     bug(126, "REGISTRY_READS_WITHOUT_A_SYNC")
                             .describedAs(
                                     "A broker lists subjects from the state that it happens to have")
@@ -57,7 +57,7 @@ public final class PlantedRegistryBugs {
                                             "complete",
                                             "synced",
                                             OWN + "current"))
-                            .foundBy(RegistryHistory.READ_YOUR_WRITES, 2, LONG),
+                            .foundBy(RegistryHistory.READ_YOUR_WRITES, LONG),
                     bug(132, "REGISTRY_DELETES_THE_SUBJECTS_DELETION_EARLY")
                             .describedAs(
                                     "The permanent deletion of one version removes the record that hides the others")
@@ -67,7 +67,7 @@ public final class PlantedRegistryBugs {
                                             "tombstones",
                                             "size",
                                             OWN + "one"))
-                            .foundBy(RegistryHistory.COMPACTION_IS_INVISIBLE, 6, LONG),
+                            .foundBy(RegistryHistory.COMPACTION_IS_INVISIBLE, LONG),
                     bug(133, "REGISTRY_DELETES_A_REFERENCED_VERSION")
                             .describedAs(
                                     "The deletion of a subject ignores the schemas that refer to it")
@@ -76,7 +76,7 @@ public final class PlantedRegistryBugs {
                                             "broker.registry.rules.VersionDeletions",
                                             "ofSubject",
                                             "requireUnreferenced"))
-                            .foundBy(RegistryHistory.REFERENCES_RESOLVE, 4, LONG));
+                            .foundBy(RegistryHistory.REFERENCES_RESOLVE, LONG));
 
     private PlantedRegistryBugs() {}
 

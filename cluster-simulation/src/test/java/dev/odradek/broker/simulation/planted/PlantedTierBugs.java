@@ -33,7 +33,47 @@ final class PlantedTierBugs {
 
     private static final String REPLACEMENTS = "broker.simulation.planted.PlantedTier#";
 
-    static final List<PlantedBug> ALL =
+    static final List<PlantedBug> IN_SHORT_RUNS =
+            List.of(
+                    bug(LOSS, "FOLLOWER_DELETES_UNCOPIED_RECORDS")
+                            .describedAs(
+                                    "a follower applies local retention to records that the leader has not copied")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.tier.copy.Follower",
+                                            "update",
+                                            "tieredUpTo",
+                                            REPLACEMENTS + "allTiered"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, LONG),
+                    bug(LOSS, "BYTES_IN_BOTH_TIERS_COUNTED_TWICE")
+                            .describedAs(
+                                    "KAFKA-20732: retention.bytes counts records that are both local and remote twice")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.tier.copy.Expirer",
+                                            "retainedFrom",
+                                            "bytesAfter",
+                                            REPLACEMENTS + "allLocalBytes"))
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, LONG),
+                    bug(LOSS, "LOCAL_RETENTION_MOVES_THE_LOG_START")
+                            .describedAs(
+                                    "the deletion of a local segment advances the log start offset")
+                            .plantedBy(
+                                    dropCall("log.LogState", "dropRemoteUnlessTiered", "isTiered"))
+                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, BUILD),
+                    bug(STATE, "REBUILT_WITHOUT_PRODUCERS")
+                            .describedAs(
+                                    "a follower that starts from the remote tier ignores the producer snapshot")
+                            .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "resume"))
+                            .foundBy(ReplicaStateCheck.PRODUCERS_MATCH, LONG),
+                    bug(STALLS, "FOLLOWERS_KEEP_COPIED_RECORDS")
+                            .describedAs(
+                                    "followers never learn that they may delete local segments")
+                            .plantedBy(
+                                    dropCall("broker.tier.copy.Follower", "update", "tieredUpTo"))
+                            .foundBy(HealedTier.CATCHES_UP, LONG));
+
+    static final List<PlantedBug> IN_LONG_RUNS =
             List.of(
                     bug(LOSS, "FAILED_UPLOAD_FINISHED")
                             .describedAs(
@@ -45,32 +85,6 @@ final class PlantedTierBugs {
                                             "copy",
                                             REPLACEMENTS + "copyIgnoringFailure"))
                             .foundBy(ObservedPartition.COMMITTED_READABLE, 1, BUILD),
-                    bug(LOSS, "FOLLOWER_DELETES_UNCOPIED_RECORDS")
-                            .describedAs(
-                                    "a follower applies local retention to records that the leader has not copied")
-                            .plantedBy(
-                                    replaceCall(
-                                            "broker.tier.copy.Follower",
-                                            "update",
-                                            "tieredUpTo",
-                                            REPLACEMENTS + "allTiered"))
-                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
-                    bug(LOSS, "BYTES_IN_BOTH_TIERS_COUNTED_TWICE")
-                            .describedAs(
-                                    "KAFKA-20732: retention.bytes counts records that are both local and remote twice")
-                            .plantedBy(
-                                    replaceCall(
-                                            "broker.tier.copy.Expirer",
-                                            "retainedFrom",
-                                            "bytesAfter",
-                                            REPLACEMENTS + "allLocalBytes"))
-                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 3, LONG),
-                    bug(LOSS, "LOCAL_RETENTION_MOVES_THE_LOG_START")
-                            .describedAs(
-                                    "the deletion of a local segment advances the log start offset")
-                            .plantedBy(
-                                    dropCall("log.LogState", "dropRemoteUnlessTiered", "isTiered"))
-                            .foundBy(DeletedPrefix.LOG_START_JUSTIFIED, 3, BUILD),
                     bug(LOSS, "UPLOAD_NOT_READ_BACK")
                             .describedAs("a copy counts although the store has kept other bytes")
                             .plantedBy(
@@ -153,11 +167,6 @@ final class PlantedTierBugs {
                                     dropCall(
                                             "broker.tier.topic.ShardRouter", "onProgress", "merge"))
                             .foundBy(HealedTier.NO_ORPHANS, 2, LONG),
-                    bug(STATE, "REBUILT_WITHOUT_PRODUCERS")
-                            .describedAs(
-                                    "a follower that starts from the remote tier ignores the producer snapshot")
-                            .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "resume"))
-                            .foundBy(ReplicaStateCheck.PRODUCERS_MATCH, 8, LONG),
                     bug(STATE, "REBUILT_WITH_ONE_EPOCH")
                             .describedAs(
                                     "a follower that starts from the remote tier keeps only the latest leader epoch")
@@ -241,12 +250,6 @@ final class PlantedTierBugs {
                             .describedAs("a leader stops copying after its first failed upload")
                             .plantedBy(dropCall("broker.tier.copy.Copier", "onEnd", "schedule"))
                             .foundBy(HealedTier.CATCHES_UP, 12, LONG),
-                    bug(STALLS, "FOLLOWERS_KEEP_COPIED_RECORDS")
-                            .describedAs(
-                                    "followers never learn that they may delete local segments")
-                            .plantedBy(
-                                    dropCall("broker.tier.copy.Follower", "update", "tieredUpTo"))
-                            .foundBy(HealedTier.CATCHES_UP, 4, LONG),
                     bug(STALLS, "FUTURE_TIMESTAMP_FILLS_THE_DISK")
                             .describedAs(
                                     "KAFKA-20609: a timestamp in the future keeps all later segments on disk")

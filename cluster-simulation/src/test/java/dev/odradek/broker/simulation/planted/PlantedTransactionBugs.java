@@ -23,7 +23,7 @@ final class PlantedTransactionBugs {
     static final CodeEdit NO_WRITE_WAITS =
             dropCall("broker.coordinator.hanging.TransactionHolds", "delaysWrite", "delays");
 
-    static final List<PlantedBug> ALL =
+    static final List<PlantedBug> IN_SHORT_RUNS =
             List.of(
                     bug(27, "LATE_RECORDS_TAKEN")
                             .describedAs("KAFKA-14402: late records open a new transaction")
@@ -35,7 +35,97 @@ final class PlantedTransactionBugs {
                                             "onResults",
                                             "get",
                                             "java.util.Map"))
-                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 17, LONG),
+                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, LONG),
+                    bug(27, "REPLACED_PRODUCER_ADDS_PARTITIONS")
+                            .describedAs(
+                                    "KIP-890: a partition is added for a producer that was replaced")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.transaction.AddPartitionsToTxn",
+                                            "add",
+                                            "producerEpoch"))
+                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, LONG),
+                    bug(28, "EPOCH_STARTS_OVER")
+                            .describedAs(
+                                    "KAFKA-18660: the producer epoch is reset when a transaction ends")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.transaction.TransactionMetadata",
+                                            "prepared",
+                                            "nextEpoch"),
+                                    dropCall(
+                                            "groups.transaction.Transactions",
+                                            "put",
+                                            "checkTransition"))
+                            .foundBy(TransactionHistory.EPOCHS_MONOTONE, LONG),
+                    bug(33, "MARKERS_SENT_ONCE")
+                            .describedAs("KAFKA-16352: a rejected marker is not retried")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.transaction.TransactionCompleter",
+                                            "onMarkerResults",
+                                            "schedule"))
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, LONG),
+                    bug(33, "PREPARED_TRANSACTIONS_FORGOTTEN")
+                            .describedAs(
+                                    "KAFKA-16352: a new coordinator does not complete prepared transactions")
+                            .plantedBy(dropCall(COORDINATOR, "onLoaded", "whenCommitted"))
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, LONG),
+                    bug(34, "NO_TIMEOUT")
+                            .describedAs("KAFKA-8803: transactions never time out")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.transaction.AddPartitionsToTxn",
+                                            "add",
+                                            "scheduleTimeout"))
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, LONG),
+                    bug(34, "TIMEOUT_TOO_SHORT")
+                            .describedAs("KAFKA-8803: a transaction is aborted before its timeout")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.transaction.ForcedAborts",
+                                            "scheduleTimeout",
+                                            "timeoutMs",
+                                            "groups.transaction.PlantedTransactions#halfTimeoutMs"))
+                            .foundBy(AbortCauses.NO_NEEDLESS_ABORT, LONG),
+                    bug(34, "ABORTED_TRANSACTIONS_NOT_TOLD")
+                            .describedAs(
+                                    "KAFKA-7866: fetch responses omit the aborted transactions")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.fetch.PartitionReader",
+                                            "found",
+                                            "abortedTransactions",
+                                            "dev.odradek.wire.message.FetchResponse$PartitionData"))
+                            .foundBy(TransactionHistory.ABORTED_UNREAD, LONG),
+                    bug(34, "UNDECIDED_RECORDS_READ")
+                            .describedAs(
+                                    "KAFKA-7866: the last stable offset advances past open transactions")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.LogState",
+                                            "updateFirstUnstableOffset",
+                                            "firstUnstableOffset",
+                                            "log.PlantedLog#noneUnstable"))
+                            .foundBy(TransactionHistory.ABORTED_UNREAD, LONG),
+                    bug(36, "DECIDED_OFFSETS_NOT_LOADED")
+                            .describedAs(
+                                    "AutoMQ #437: a new coordinator loses offsets committed in transactions")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.coordinator.ShardLoader",
+                                            "replayMarker",
+                                            "replayMarker"))
+                            .foundBy(Timeline.PROGRESS, LONG),
+                    bug(27, "UNSTABLE_OFFSETS_READ")
+                            .describedAs(
+                                    "KIP-447: OffsetFetch returns an offset that a pending transaction changes")
+                            .plantedBy(
+                                    dropCall("groups.offsets.OffsetFetch", "fetchRequested", "has"))
+                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, LONG));
+
+    static final List<PlantedBug> IN_LONG_RUNS =
+            List.of(
                     bug(117, "ABORT_INDEX_ENDS_EARLY")
                             .describedAs(
                                     "A follower's index entry takes its last stable offset from a transaction after the marker")
@@ -51,36 +141,6 @@ final class PlantedTransactionBugs {
                                             "min",
                                             "log.PlantedLog#storedOffset"))
                             .foundBy(AbortIndexCheck.INDEX_MATCHES_MARKERS, 53, LONG),
-                    bug(27, "REPLACED_PRODUCER_ADDS_PARTITIONS")
-                            .describedAs(
-                                    "KIP-890: a partition is added for a producer that was replaced")
-                            .plantedBy(
-                                    dropCall(
-                                            "groups.transaction.AddPartitionsToTxn",
-                                            "add",
-                                            "producerEpoch"))
-                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 1, LONG),
-                    bug(28, "EPOCH_STARTS_OVER")
-                            .describedAs(
-                                    "KAFKA-18660: the producer epoch is reset when a transaction ends")
-                            .plantedBy(
-                                    dropCall(
-                                            "groups.transaction.TransactionMetadata",
-                                            "prepared",
-                                            "nextEpoch"),
-                                    dropCall(
-                                            "groups.transaction.Transactions",
-                                            "put",
-                                            "checkTransition"))
-                            .foundBy(TransactionHistory.EPOCHS_MONOTONE, 1, LONG),
-                    bug(33, "MARKERS_SENT_ONCE")
-                            .describedAs("KAFKA-16352: a rejected marker is not retried")
-                            .plantedBy(
-                                    dropCall(
-                                            "groups.transaction.TransactionCompleter",
-                                            "onMarkerResults",
-                                            "schedule"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 18, LONG),
                     bug(33, "MARKERS_COUNTED_THOUGH_REFUSED")
                             .describedAs(
                                     "KAFKA-10080: a transaction is completed without its markers")
@@ -92,71 +152,14 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.PlantedTransactions#hasResponse"),
                                     NO_WRITE_WAITS)
                             .foundBy(TransactionHistory.ABORTED_UNREAD, 36, LONG),
-                    bug(33, "PREPARED_TRANSACTIONS_FORGOTTEN")
-                            .describedAs(
-                                    "KAFKA-16352: a new coordinator does not complete prepared transactions")
-                            .plantedBy(dropCall(COORDINATOR, "onLoaded", "whenCommitted"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 16, LONG),
                     bug(34, "TIMEOUTS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-8803: a new coordinator does not time out open transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "scheduleTimeout"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 39, SEARCH),
-                    bug(34, "NO_TIMEOUT")
-                            .describedAs("KAFKA-8803: transactions never time out")
-                            .plantedBy(
-                                    dropCall(
-                                            "groups.transaction.AddPartitionsToTxn",
-                                            "add",
-                                            "scheduleTimeout"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 49, LONG),
-                    bug(34, "TIMEOUT_TOO_SHORT")
-                            .describedAs("KAFKA-8803: a transaction is aborted before its timeout")
-                            .plantedBy(
-                                    replaceCall(
-                                            "groups.transaction.ForcedAborts",
-                                            "scheduleTimeout",
-                                            "timeoutMs",
-                                            "groups.transaction.PlantedTransactions#halfTimeoutMs"))
-                            .foundBy(AbortCauses.NO_NEEDLESS_ABORT, 1, LONG),
-                    bug(34, "ABORTED_TRANSACTIONS_NOT_TOLD")
-                            .describedAs(
-                                    "KAFKA-7866: fetch responses omit the aborted transactions")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.fetch.PartitionReader",
-                                            "found",
-                                            "abortedTransactions",
-                                            "dev.odradek.wire.message.FetchResponse$PartitionData"))
-                            .foundBy(TransactionHistory.ABORTED_UNREAD, 1, LONG),
-                    bug(34, "UNDECIDED_RECORDS_READ")
-                            .describedAs(
-                                    "KAFKA-7866: the last stable offset advances past open transactions")
-                            .plantedBy(
-                                    replaceCall(
-                                            "log.LogState",
-                                            "updateFirstUnstableOffset",
-                                            "firstUnstableOffset",
-                                            "log.PlantedLog#noneUnstable"))
-                            .foundBy(TransactionHistory.ABORTED_UNREAD, 1, LONG),
-                    bug(36, "DECIDED_OFFSETS_NOT_LOADED")
-                            .describedAs(
-                                    "AutoMQ #437: a new coordinator loses offsets committed in transactions")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.coordinator.ShardLoader",
-                                            "replayMarker",
-                                            "replayMarker"))
-                            .foundBy(Timeline.PROGRESS, 1, LONG));
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 39, SEARCH));
 
     static final List<PlantedBug> UNDER_CHURN =
             List.of(
-                    bug(27, "UNSTABLE_OFFSETS_READ")
-                            .describedAs(
-                                    "KIP-447: OffsetFetch returns an offset that a pending transaction changes")
-                            .plantedBy(
-                                    dropCall("groups.offsets.OffsetFetch", "fetchRequested", "has"))
-                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 18, LONG),
                     bug(27, "REPLACED_PRODUCER_ENDS_A_TRANSACTION")
                             .describedAs(
                                     "KIP-890: a producer that was replaced ends the transaction of the next one")
