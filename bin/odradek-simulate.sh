@@ -8,31 +8,32 @@
 #   bin/odradek-simulate.sh --plain FROM COUNT [BROKERS]
 #                                                   long runs with only producers, consumers and an operator
 #   bin/odradek-simulate.sh --transactions FROM COUNT [BROKERS]
-#                                                   the same with transactional clients
+#                                                   short for --plain --with TRANSACTIONS
 #   bin/odradek-simulate.sh --groups FROM COUNT [BROKERS]
-#                                                   the same with consumer groups
+#                                                   short for --plain --with GROUPS
 #   bin/odradek-simulate.sh --shares FROM COUNT [BROKERS]
-#                                                   the same with share groups
+#                                                   long runs with share groups
 #   bin/odradek-simulate.sh --coordinators FROM COUNT
-#                                                   short runs in which these clients stall and are replaced often
+#                                                   short runs in which the clients of coordinators stall and are
+#                                                   replaced often
 #   bin/odradek-simulate.sh --upgrades FROM COUNT [BROKERS]
-#                                                   the same with nodes of an older Kafka release, which are replaced
+#                                                   long runs with nodes of an older Kafka release, which are replaced
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
 #                                                   delay nothing else
 #   bin/odradek-simulate.sh --pipeline FROM COUNT   small clusters with quotas, greedy clients and late responses
 #   bin/odradek-simulate.sh --compaction FROM COUNT small clusters with a compacted topic
-#   bin/odradek-simulate.sh --registry FROM COUNT   brokers that all write to the schema registry
-#   bin/odradek-simulate.sh --legacy FROM COUNT     old producers and consumers, whose records are converted
+#   bin/odradek-simulate.sh --registry FROM COUNT   short for --with REGISTRY: brokers write to the schema registry
+#   bin/odradek-simulate.sh --legacy FROM COUNT     short for --with LEGACY_CLIENTS: old producers and consumers
 #   bin/odradek-simulate.sh --mirror FROM COUNT     a mirror of another cluster, and its stop
 #   bin/odradek-simulate.sh --losses FROM COUNT     short runs with frequent faults, lost disks and damage
-#   bin/odradek-simulate.sh --damage FROM COUNT     damage to running brokers, which the scrub must find and repair
+#   bin/odradek-simulate.sh --damage FROM COUNT     short for --with SCRUB: running brokers must repair damage
 #   bin/odradek-simulate.sh --tiering FROM COUNT    small clusters with tiered topics and a faulty object store
 #   bin/odradek-simulate.sh --impairments FROM COUNT
 #                                                   one lasting fault that the balancer must handle in time
 #   bin/odradek-simulate.sh --balancer FROM COUNT   small clusters with the balancer on, racks, finite disks, and
 #                                                   machines that join or never return
 #   bin/odradek-simulate.sh --quorum FROM COUNT     only the metadata quorum, which is faster
-#   bin/odradek-simulate.sh --bugs                  searches for all planted bugs, each starting at its recorded seed
+#   bin/odradek-simulate.sh --bugs                  searches for all planted bugs
 #   bin/odradek-simulate.sh --bugs NAME...          searches for the named bugs
 #   bin/odradek-simulate.sh --quorum --bugs ...     the same for the metadata quorum
 #
@@ -68,6 +69,8 @@ module=cluster-simulation
 package=dev.odradek.broker.simulation
 main=sweep.SimulateClusters
 bugs=planted.PlantedClusterBugsTest
+preset=default
+with=
 case ${1:-} in
     --quorum)
         module=raft
@@ -76,17 +79,24 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --all | --plain | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --registry | --legacy | --mirror | --losses | --damage | --tiering | --balancer | --impairments)
-        SIMULATE_OPTS="-Dpreset=${1#--} ${SIMULATE_OPTS:-}"
+    --all | --plain | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --mirror | --losses | --tiering | --balancer | --impairments)
+        preset=${1#--}
         shift
         ;;
+    --transactions) preset=plain with=TRANSACTIONS && shift ;;
+    --groups) preset=plain with=GROUPS && shift ;;
+    --registry) with=REGISTRY && shift ;;
+    --legacy) with=LEGACY_CLIENTS && shift ;;
+    --damage) with=SCRUB && shift ;;
 esac
+SIMULATE_OPTS="-Dpreset=$preset ${SIMULATE_OPTS:-}"
 options=()
 while [[ $# -ge 2 && $module = cluster-simulation && $1 =~ ^--(with|only|min-faults)$ ]]; do
     name=${1#--}
-    options+=("-D${name/-/.}=$2")
+    if [ "$name" = with ]; then with+=,$2; else options+=("-D${name/-/.}=$2"); fi
     shift 2
 done
+[ -z "$with" ] || options+=("-Dwith=$with")
 if [[ ${1:-} != --bugs && ($# -lt 2 || $1 = --*) ]]; then
     odradek_usage bin/odradek-simulate.sh >&2
     exit 2

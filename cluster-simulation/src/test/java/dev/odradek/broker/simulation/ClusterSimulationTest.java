@@ -79,13 +79,13 @@ class ClusterSimulationTest {
 
     @Test
     void brokersRegisterSchemas() {
-        assertReaches(Preset.REGISTRY, Trait.REGISTRY, ClientEvent.SCHEMA_REGISTERED);
+        assertReaches(Preset.DEFAULT, Trait.REGISTRY, ClientEvent.SCHEMA_REGISTERED);
     }
 
     @Test
     void oldClientsProduceAndConsume() {
         assertReaches(
-                Preset.LEGACY,
+                Preset.DEFAULT,
                 Trait.LEGACY_CLIENTS,
                 ClientEvent.LEGACY_RECORD_ACKNOWLEDGED,
                 ClientEvent.LEGACY_RECORD_READ);

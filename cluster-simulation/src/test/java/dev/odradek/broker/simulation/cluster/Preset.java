@@ -49,8 +49,6 @@ public enum Preset {
                     entry(Trait.DISTANT_BROKERS, 15),
                     entry(Trait.UNPIPELINED_BROKERS, 15))),
     PLAIN(60_000, Map.of()),
-    TRANSACTIONS(60_000, Map.of(Trait.TRANSACTIONS, 100)),
-    GROUPS(60_000, Map.of(Trait.GROUPS, 100)),
     SHARES(
             60_000,
             Map.of(Trait.SHARE_GROUPS, 100, Trait.DEAD_LETTERS, 25, Trait.RECORD_DELETIONS, 60)),
@@ -87,24 +85,6 @@ public enum Preset {
                     entry(Trait.TRANSACTIONS, 40),
                     entry(Trait.SHORT_TIMEOUTS, 80),
                     entry(Trait.ONE_CONTROLLER, 100))),
-    REGISTRY(
-            20_000,
-            Map.ofEntries(
-                    entry(Trait.REGISTRY, 100),
-                    entry(Trait.GROUPS, 15),
-                    entry(Trait.SHORT_TIMEOUTS, 80),
-                    entry(Trait.ONE_CONTROLLER, 80),
-                    entry(Trait.DATA_LOSS, 10),
-                    entry(Trait.CALM, 15))),
-    LEGACY(
-            15_000,
-            Map.ofEntries(
-                    entry(Trait.LEGACY_CLIENTS, 100),
-                    entry(Trait.TRANSACTIONS, 50),
-                    entry(Trait.TIERING, 20),
-                    entry(Trait.QUOTAS, 15),
-                    entry(Trait.SHORT_TIMEOUTS, 80),
-                    entry(Trait.ONE_CONTROLLER, 100))),
     MIRROR(
             15_000,
             Map.ofEntries(
@@ -128,20 +108,6 @@ public enum Preset {
                     entry(Trait.FLUSHES, 20),
                     entry(Trait.SMALL_SEGMENTS, 70),
                     entry(Trait.RECORD_DELETIONS, 35))),
-    DAMAGE(
-            15_000,
-            Map.ofEntries(
-                    entry(Trait.SCRUB, 100),
-                    entry(Trait.COMPACTION, 30),
-                    entry(Trait.GROUPS, 20),
-                    entry(Trait.ONE_REPLICA, 12),
-                    entry(Trait.TRANSACTIONS, 50),
-                    entry(Trait.SMALL_SEGMENTS, 80),
-                    entry(Trait.SHORT_TIMEOUTS, 70),
-                    entry(Trait.ONE_CONTROLLER, 100),
-                    entry(Trait.DATA_LOSS, 10),
-                    entry(Trait.TOPIC_CHANGES, 50),
-                    entry(Trait.CALM, 30))),
     TIERING(
             12_000,
             Map.ofEntries(
