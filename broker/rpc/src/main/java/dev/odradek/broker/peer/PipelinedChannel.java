@@ -45,6 +45,9 @@ final class PipelinedChannel implements PeerChannel {
     /// Kafka rejects reauthentication at shorter intervals.
     private static final long REAUTHENTICATION_MS_MIN = 1_000;
 
+    /// The silence after which the negotiated versions may be those of an earlier process.
+    private static final long SILENCE_MS = 1_000;
+
     /// The fraction of the session lifetime after which a connection reauthenticates, as in Kafka's
     /// clients.
     private static final double REAUTHENTICATION_FRACTION = 0.85;
@@ -185,7 +188,11 @@ final class PipelinedChannel implements PeerChannel {
             short version = negotiated.highest(pending.api(), cap.highest(pending.api()));
             frame = pending.write(requests, version, negotiated);
         } catch (UnsupportedVersionException e) {
-            failUnsupported(pending, String.valueOf(e.getMessage()));
+            if (!pending.isOptional() && inFlight.isEmpty() && open.mayBeHalfOpen()) {
+                negotiateAgain(pending, open);
+            } else {
+                failUnsupported(pending, String.valueOf(e.getMessage()));
+            }
             return;
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("writing a %s request to %s".formatted(pending.api(), address), bug);
@@ -194,6 +201,15 @@ final class PipelinedChannel implements PeerChannel {
         }
         inFlight.add(pending);
         open.send(frame);
+    }
+
+    /// The other node may have been upgraded without closing the connection, as after a power
+    /// failure. A request that is never sent would not reveal that.
+    private void negotiateAgain(PendingRequest<?, ?> pending, Link open) {
+        open.needsBackoff = false;
+        closeConnection("the versions are negotiated again");
+        waiting.add(pending);
+        connect();
     }
 
     private void failUnsupported(PendingRequest<?, ?> pending, String reason) {
@@ -363,6 +379,7 @@ final class PipelinedChannel implements PeerChannel {
         private @Nullable NodeApiVersions negotiated;
         private boolean sessionExpires;
         private long reauthenticateAtNanos;
+        private long lastFrameNanos;
         private boolean needsBackoff = true;
         private boolean isOpen;
 
@@ -404,6 +421,7 @@ final class PipelinedChannel implements PeerChannel {
                 return;
             }
             long nowNanos = clock.nanoTime();
+            lastFrameNanos = nowNanos;
             meters.responses().mark(1, nowNanos);
             meters.responseBytes().mark(frame.readableBytes(), nowNanos);
             if (negotiated == null) {
@@ -466,6 +484,10 @@ final class PipelinedChannel implements PeerChannel {
             } else {
                 authenticate();
             }
+        }
+
+        boolean mayBeHalfOpen() {
+            return clock.nanoTime() - lastFrameNanos >= SILENCE_MS * NANOS_PER_MS;
         }
 
         /// Whether to reauthenticate before the next request. The other node closes connections

@@ -368,6 +368,23 @@ class PipelinedChannelTest {
     }
 
     @Test
+    void negotiatesAgainBeforeItRejectsARequestOnASilentConnection() {
+        send(1);
+        var old = peers.last();
+        old.negotiateVersions(1, Apis.VOTE);
+        tasks.runForMs(1_000);
+        assertThat(outcomes).containsExactly("1: unsupported");
+
+        send(2);
+        assertThat(peers.last()).isNotSameAs(old);
+        peers.last().negotiateVersions(1, Apis.BROKER_HEARTBEAT);
+        tasks.runDue();
+        respond(3);
+
+        assertThat(outcomes).containsExactly("1: unsupported", "2: v1 3");
+    }
+
+    @Test
     void logsSkippedOptionalRequestOnce() {
         try (var log = new CapturedLog(PipelinedChannel.class.getName(), Level.INFO)) {
             sendOptional();
