@@ -18,6 +18,9 @@ import io.netty.util.internal.PlatformDependent;
 final class ReplicationSetup {
     private static final int PIPELINE_MEMORY_DIVISOR = 16;
 
+    /// The time that a follower allows for a response after the leader's wait has ended.
+    private static final long RESPONSE_MS_MIN = 250;
+
     private ReplicationSetup() {}
 
     /// @param queue closed by the caller, after the returned instance
@@ -66,10 +69,19 @@ final class ReplicationSetup {
                         node.environment().threads(config), PlatformDependent.maxDirectMemory()),
                 config.get(ReplicationSettings.REPLICA_FETCH_MAX_BYTES),
                 config.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS),
-                config.get(ReplicationSettings.REPLICA_SOCKET_TIMEOUT_MS),
+                fetchTimeoutMs(config),
                 Math.min(
                         config.get(OwnSettings.REPLICA_PIPELINE_MAX_BYTES),
                         PlatformDependent.maxDirectMemory() / PIPELINE_MEMORY_DIVISOR));
+    }
+
+    /// The settings may be equal. Every idle fetch would then time out, and the follower would
+    /// never learn the latest high watermark.
+    private static int fetchTimeoutMs(BrokerConfig config) {
+        return Math.clamp(
+                config.get(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS) + RESPONSE_MS_MIN,
+                config.get(ReplicationSettings.REPLICA_SOCKET_TIMEOUT_MS),
+                Integer.MAX_VALUE);
     }
 
     private static ReplicaLimits limits(LiveConfig live) {

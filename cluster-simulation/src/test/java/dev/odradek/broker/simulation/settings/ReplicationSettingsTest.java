@@ -65,6 +65,17 @@ class ReplicationSettingsTest extends SettingsFixture {
         assertThat(nowMs() - startMs).isBetween(1_500L, 3_000L);
     }
 
+    @Test
+    void followerLearnsHighWatermarkIfTimeoutEqualsWait() {
+        startReplicated("replica.socket.timeout.ms=500 replica.fetch.wait.max.ms=500");
+        write(1, 1);
+        run(2_000);
+
+        assertThat(cluster.state.nodes().stream().flatMap(node -> node.partitions().stream()))
+                .hasSizeGreaterThan(1)
+                .allSatisfy(replica -> assertThat(replica.log().highWatermark()).isOne());
+    }
+
     /// The backoff doubles up to the setting.
     @Test
     void followerBacksOffLongerAfterRepeatedFailures() {

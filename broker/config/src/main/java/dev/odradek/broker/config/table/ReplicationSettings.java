@@ -30,7 +30,8 @@ public final class ReplicationSettings {
                     .high()
                     .doc(
                             "How long a follower waits for a response from its leader. It must"
-                                    + " be at least replica.fetch.wait.max.ms.");
+                                    + " be at least replica.fetch.wait.max.ms, and the follower"
+                                    + " waits at least 250 ms longer than that.");
 
     public static final Setting<Integer> REPLICA_SOCKET_RECEIVE_BUFFER_BYTES =
             TABLE.intOf("replica.socket.receive.buffer.bytes", 65_536)
