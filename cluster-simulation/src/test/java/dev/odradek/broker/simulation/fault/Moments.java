@@ -50,11 +50,38 @@ public final class Moments {
                     CoordinatorMoment.PRODUCER_EPOCH_BUMPED,
                     CoordinatorMoment.TRANSACTIONAL_OFFSETS_PENDING);
 
+    // Those that only a few seeds in a hundred reach, or that mostly follow the end of the faults.
+    private static final Set<Moment> RARE =
+            Set.of(
+                    LogMoment.LOG_START_RAISED,
+                    LogMoment.RECOVERY_FOUND_GAP,
+                    LogMoment.RECOVERY_RESTARTING_LOG,
+                    LogMoment.EPOCH_FILE_REFUTED,
+                    LogMoment.REMOTE_STATE_WRITTEN,
+                    LogMoment.JOURNAL_APPENDING,
+                    LogMoment.JOURNAL_SUPERSEDED,
+                    ControllerMoment.REASSIGNMENT_CANCELED,
+                    ControllerMoment.DIRECTORY_LOSS_RECORDED,
+                    ReplicaMoment.REMOTE_STATE_DOWNLOADING,
+                    ReplicaMoment.REPAIR_COPIED_SEGMENT,
+                    ReplicaMoment.BROKER_FENCING_ITSELF,
+                    ReplicaMoment.COMPACTED_COPY_RESTARTING,
+                    ReplicaMoment.DIVERGENCE_REFUTED,
+                    ReplicaMoment.COMMITTED_RECORDS_DISPUTED,
+                    CoordinatorMoment.HANGING_PRODUCER_FENCING,
+                    CoordinatorMoment.HANGING_TRANSACTION_ENDING,
+                    TierMoment.COPY_FINISH_IN_DOUBT);
+
     private Moments() {}
 
     /// Whether strikes at this moment would crowd out the others, if it were picked as often.
     static boolean isCommon(Moment moment) {
         return COMMON.contains(moment);
+    }
+
+    /// Whether a sweep would hardly ever strike at this moment, if only some seeds picked it.
+    static boolean isRare(Moment moment) {
+        return RARE.contains(moment);
     }
 
     private static List<Moment> all() {

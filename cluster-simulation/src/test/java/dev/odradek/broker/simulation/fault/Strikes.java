@@ -21,7 +21,9 @@ import dev.odradek.broker.simulation.cluster.Topics;
 import dev.odradek.broker.simulation.cluster.Trait;
 import dev.odradek.broker.simulation.cluster.Workload;
 import dev.odradek.broker.simulation.node.ClusterNode;
+import dev.odradek.broker.simulation.node.Timeline;
 import dev.odradek.sim.FaultKind;
+import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,10 +34,13 @@ import java.util.SplittableRandom;
 
 /// Injects faults right after a node has reached a [Moment], where a timer would rarely hit.
 ///
-/// A seed picks a few of the common moments, and many of the rare ones. It strikes at an early hit
-/// of each more often than at a late one, so that a moment that occurs once gets about as many
-/// faults as one that occurs all the time. A strike hits that node or another one, and may be
-/// followed by a second one within a round trip.
+/// A seed picks a few of the common moments, all of the rare ones, and a third of the others. It
+/// strikes at an early hit of each more often than at a late one, so that a moment that occurs once
+/// gets about as many faults as one that occurs all the time. A strike hits that node or another
+/// one, and may be followed by a second one within a round trip.
+///
+/// Many rare moments are part of a recovery that outlasts the faults. They are therefore also
+/// struck while the healed cluster recovers, but only with crashes, which destroy no data.
 public final class Strikes implements Workload {
     private static final List<FaultKind> KINDS =
             List.of(
@@ -56,9 +61,13 @@ public final class Strikes implements Workload {
                     STALLED_DISK,
                     NEW_MOUNT,
                     POWER_CUT_OF_ALL);
+    private static final List<FaultKind> KINDS_IN_RECOVERY =
+            List.of(KILL, CRASH_IN_CALL, CRASH_IN_CALL, NEW_MOUNT);
     private static final int COMMON_PERCENT_MAX = 15;
-    private static final int RARE_PERCENT = 35;
+    private static final int ORDINARY_PERCENT = 35;
     private static final int HITS_BETWEEN_STRIKES_MAX = 32;
+    private static final int RARE_HITS_BETWEEN_STRIKES_MAX = 2;
+    private static final int DOWN_IN_RECOVERY_MS_MAX = 1_500;
     private static final int STRIKES_PER_MOMENT_MAX = 2;
     private static final int ROUND_TRIP_MS_MAX = 30;
 
@@ -73,6 +82,9 @@ public final class Strikes implements Workload {
     private final boolean isEnabled;
     private final boolean strikesLast;
     private boolean isActive;
+    private boolean isRecovering;
+    // The time at which the last fault of the recovery ends.
+    private long healedAgainMs = -1;
 
     /// The strikes at one moment. Each has its own random numbers, so that leaving one moment out
     /// changes the run as little as possible.
@@ -87,8 +99,17 @@ public final class Strikes implements Workload {
             this.moment = moment;
             this.random = new SplittableRandom(seed + moment.name().hashCode());
             this.isPicked =
-                    random.nextInt(100) < (Moments.isCommon(moment) ? commonPercent : RARE_PERCENT);
-            this.hitsLeft = drawSmall(HITS_BETWEEN_STRIKES_MAX);
+                    Moments.isRare(moment)
+                            || random.nextInt(100)
+                                    < (Moments.isCommon(moment) ? commonPercent : ORDINARY_PERCENT);
+            this.hitsLeft = drawHits();
+        }
+
+        private int drawHits() {
+            return drawSmall(
+                    Moments.isRare(moment)
+                            ? RARE_HITS_BETWEEN_STRIKES_MAX
+                            : HITS_BETWEEN_STRIKES_MAX);
         }
 
         void onHit() {
@@ -96,7 +117,7 @@ public final class Strikes implements Workload {
                 return;
             }
             strikesLeft--;
-            hitsLeft = drawSmall(HITS_BETWEEN_STRIKES_MAX);
+            hitsLeft = drawHits();
             if (ingredients.use(moment.name(), isPicked)) {
                 cluster.state.nodes().stream()
                         .filter(node -> cluster.tasks.isInTaskOf(node.machine.process()))
@@ -108,6 +129,10 @@ public final class Strikes implements Workload {
         private void strikeAround(ClusterNode node) {
             cluster.note(node + " has reached " + moment.name());
             int delayMs = random.nextBoolean() ? 0 : drawSmall(ROUND_TRIP_MS_MAX);
+            if (isRecovering) {
+                strikeInRecovery(node, delayMs);
+                return;
+            }
             strike(node, delayMs);
             if (random.nextInt(3) == 0) {
                 strike(node, delayMs + drawSmall(ROUND_TRIP_MS_MAX) - 1);
@@ -127,6 +152,18 @@ public final class Strikes implements Workload {
             } else {
                 cluster.scheduleUnlessHealed(delayMs, () -> inject(kind, victim));
             }
+        }
+
+        private void strikeInRecovery(ClusterNode node, int delayMs) {
+            FaultKind kind = pick(KINDS_IN_RECOVERY);
+            if (delayMs == 0 && kind == CRASH_IN_CALL) {
+                inject(kind, node);
+            } else {
+                cluster.operator.schedule(delayMs, () -> inject(kind, node));
+            }
+            long endsInMs = delayMs + drawSmall(DOWN_IN_RECOVERY_MS_MAX);
+            healedAgainMs = Math.max(healedAgainMs, cluster.clock.monotonicMs() + endsInMs);
+            cluster.operator.schedule(endsInMs, cluster::heal);
         }
 
         private void inject(FaultKind kind, ClusterNode victim) {
@@ -177,7 +214,7 @@ public final class Strikes implements Workload {
     /// Must be called for each moment of the run, in the task that has reached it.
     public void onReached(Moment moment) {
         counts.onHit(moment);
-        if (isActive) {
+        if (isActive || (isRecovering && Moments.isRare(moment))) {
             targets.computeIfAbsent(moment, Target::new).onHit();
         }
     }
@@ -193,6 +230,29 @@ public final class Strikes implements Workload {
         if (strikesLast) {
             destroyData();
         }
+    }
+
+    @Override
+    public void finish() {
+        isRecovering = isEnabled;
+    }
+
+    @Override
+    public void checkRecovered() {
+        ViolationException.check(
+                cluster.clock.monotonicMs() > healedAgainMs,
+                Timeline.PROGRESS,
+                "a fault has interrupted the recovery");
+    }
+
+    @Override
+    public long progressMs() {
+        return healedAgainMs;
+    }
+
+    @Override
+    public void check() {
+        isRecovering = false;
     }
 
     /// Cuts the power of all nodes if that can lose records, or else damages a file of one broker.
