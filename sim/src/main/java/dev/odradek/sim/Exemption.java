@@ -287,6 +287,10 @@ public enum Exemption {
             "CommittedEpochsAgree",
             "The epochs of remote records, on a broker whose epoch files were deleted",
             "Only local batches can restore them at startup"),
+    LEADER_HAS_WRONG_EPOCH(
+            "NoTruncationSeen",
+            "A consumer's last record has a later epoch in a damaged leader-epoch-checkpoint",
+            "No checksum covers that file, and only followers compare batches with the leader"),
 
     INTERRUPTED_REMOTE_START(
             "CommittedEpochsAgree",

@@ -3,10 +3,12 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.simulation.cluster.Scenario;
 import dev.odradek.broker.simulation.cluster.Trait;
 import dev.odradek.broker.simulation.cluster.Workload;
+import dev.odradek.broker.simulation.fault.MissedUncleanElection;
 import dev.odradek.broker.simulation.fault.RecordDeletions;
 import dev.odradek.broker.simulation.fault.ReplicaLinks;
 import dev.odradek.broker.simulation.fault.StaleFollowers;
 import dev.odradek.broker.simulation.fault.UncleanElections;
+import dev.odradek.broker.simulation.fault.WrongEpochStart;
 import dev.odradek.broker.simulation.node.ClusterSetup;
 import dev.odradek.broker.simulation.workload.balancer.BalancerWorkload;
 import dev.odradek.broker.simulation.workload.balancer.ImpairmentWorkload;
@@ -36,6 +38,8 @@ final class Workloads {
         List<Workload.Factory> workloads = new ArrayList<>();
         for (Trait trait : scenario.traits()) {
             switch (trait) {
+                case WRONG_EPOCH_START -> workloads.add(WrongEpochStart::new);
+                case MISSED_UNCLEAN_ELECTION -> workloads.add(MissedUncleanElection::new);
                 case UNCLEAN_ELECTIONS -> workloads.add(UncleanElections.plan(setup));
                 case LEGACY_CLIENTS ->
                         workloads.add(
@@ -44,7 +48,11 @@ final class Workloads {
                 case UPGRADE -> workloads.add(RollingUpgrade.plan(scenario, setup, random.split()));
                 case TRANSACTIONS ->
                         workloads.add(TransactionWorkload.plan(scenario, setup, random.split()));
-                case RECORD_DELETIONS -> workloads.add(RecordDeletions::ofReadRecords);
+                case RECORD_DELETIONS ->
+                        workloads.add(
+                                scenario.has(Trait.MANY_PARTITIONS)
+                                        ? RecordDeletions::inSmallSteps
+                                        : RecordDeletions::ofReadRecords);
                 case QUOTAS -> workloads.add(QuotaWorkload.plan(setup));
                 case STALE_FOLLOWERS -> workloads.add(StaleFollowers.plan(setup));
                 case GROUPS -> workloads.add(GroupWorkload.plan(scenario));

@@ -157,6 +157,13 @@ public final class PartitionReader {
             readLater();
             return;
         }
+        if (Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
+                data.divergingEpoch().epoch() >= 0
+                        && missing.hasWrongEpoch(partition, position - 1))) {
+            lastEpoch = -1;
+            readLater();
+            return;
+        }
         ViolationException.check(
                 data.divergingEpoch().epoch() < 0,
                 History.NO_TRUNCATION_SEEN,

@@ -56,7 +56,7 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
         int brokers = drawBrokers(traits, maxBrokers, random);
         boolean isCombined =
                 !traits.contains(Trait.IMPAIRMENT)
-                        && !traits.contains(Trait.RIVAL_LEADERS)
+                        && traits.stream().noneMatch(Trait::directsReplicas)
                         && (maxBrokers == 1
                                 || traits.contains(Trait.SLOWDOWN)
                                 || random.nextBoolean());
@@ -112,7 +112,7 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
         if (traits.contains(Trait.SLOWDOWN)) {
             return random.nextInt(4) == 0 ? 3 : 2;
         }
-        return traits.contains(Trait.RIVAL_LEADERS) || random.nextBoolean()
+        return traits.stream().anyMatch(Trait::directsReplicas) || random.nextBoolean()
                 ? Math.min(3, maxBrokers)
                 : 1 + random.nextInt(maxBrokers);
     }

@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
 /// workloads and faults on it, and scripted tests drive it themselves.
 public final class SimCluster implements AutoCloseable {
     private static final long TIMESTAMP_DELAY_MS_MAX = 400;
+    private static final long POLL_MS = 10;
 
     public final ClusterSetup setup;
     public final SimClock clock = new SimClock();
@@ -189,6 +190,15 @@ public final class SimCluster implements AutoCloseable {
             scheduleUnlessHealed(
                     pollMs, () -> whenOrAfter(condition, pollMs, withinMs - pollMs, step));
         }
+    }
+
+    /// Runs a step once a condition holds, unless the cluster has been healed by then.
+    public void when(BooleanSupplier condition, Runnable step) {
+        whenOrAfter(condition, POLL_MS, Long.MAX_VALUE, step);
+    }
+
+    public boolean isHealed() {
+        return isHealed;
     }
 
     /// Ends all faults, restores the links and restarts the nodes.

@@ -27,7 +27,7 @@ public final class Topics implements Workload {
     public static final int PRODUCERS_MAX = 3;
 
     private static final int RECORDS_MAX = 5;
-    private static final int IDLE_PARTITIONS = 300;
+    private static final int IDLE_PARTITIONS = 100;
     private static final long STEADY_WRITE_GAP_MS = 3_000;
 
     public final History history;

@@ -55,11 +55,15 @@ public enum Trait {
     /// Leaders shut down during bursts of `acks=1` records, while a reassignment removes a
     /// follower. Needs [#ACKS_ONE].
     DISTURBED_SHUTDOWNS(0),
-    /// Enough idle partitions for the paths that only a full broker takes, such as the journal of a
-    /// checkpoint file.
+    /// Enough idle partitions and DeleteRecords requests for the paths that only a busy broker
+    /// takes, such as the journal of a checkpoint file.
     MANY_PARTITIONS(0),
     /// Two replicas lead in quick turns without reaching each other, while the others freeze.
     RIVAL_LEADERS(0),
+    /// A leader has a wrong offset in its leader epoch checkpoint when a follower returns.
+    WRONG_EPOCH_START(0),
+    /// An operator elects a stale replica uncleanly while the others are down.
+    MISSED_UNCLEAN_ELECTION(0),
     SMALL_SEGMENTS(25),
     RECORD_DELETIONS(20),
     UNCLEAN_ELECTIONS(10),
@@ -78,6 +82,9 @@ public enum Trait {
     COMPACTION(0),
     BALANCER(0),
     TIERING(0),
+    /// Reads and writes of the remote log metadata time out before a failover ends. Needs
+    /// [#TIERING].
+    SHORT_CATALOG_TIMEOUT(0),
     /// Every broker runs a schema registry.
     REGISTRY(0),
     /// Quotas change, and greedy clients exceed them.
@@ -116,6 +123,14 @@ public enum Trait {
         };
     }
 
+    /// Whether this trait stops or isolates particular replicas, so that it needs three brokers
+    /// that are not controllers.
+    boolean directsReplicas() {
+        return this == RIVAL_LEADERS
+                || this == WRONG_EPOCH_START
+                || this == MISSED_UNCLEAN_ELECTION;
+    }
+
     /// Returns the traits that this one brings with it.
     Set<Trait> implied() {
         return switch (this) {
@@ -143,6 +158,11 @@ public enum Trait {
 
             // A third replica follows the rivals.
             case RIVAL_LEADERS -> Set.of(ONE_REPLICA, TWO_REPLICAS);
+            // Two replicas commit records without the third, and keep their roles for a while.
+            case WRONG_EPOCH_START, MISSED_UNCLEAN_ELECTION ->
+                    Set.of(ONE_REPLICA, TWO_REPLICAS, MIN_ISR_ALL, RIVAL_LEADERS);
+            // The checks of tiered topics rely on the leader epochs of every replica.
+            case TIERING -> Set.of(WRONG_EPOCH_START);
             // Kafka 4 rejects old clients and copy writes.
             case UPGRADE -> Set.of(LEGACY_CLIENTS, MIRROR);
             // No older release has share.version 2.

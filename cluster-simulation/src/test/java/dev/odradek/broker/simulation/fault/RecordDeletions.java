@@ -13,7 +13,9 @@ import dev.odradek.wire.message.DeleteRecordsRequest;
 import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsPartition;
 import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsTopic;
 import dev.odradek.wire.message.DeleteRecordsResponse;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
@@ -22,6 +24,7 @@ import java.util.function.ToLongFunction;
 public final class RecordDeletions implements Workload {
     private static final long GAP_MS_MAX = 2_000;
     private static final int RECORDS_MAX = 10;
+    private static final long SMALL_STEP_GAP_MS_MAX = 100;
     private static final int TIMEOUT_MS = 500;
 
     private final ClusterClient client;
@@ -30,16 +33,27 @@ public final class RecordDeletions implements Workload {
     private final ToLongFunction<TopicPartition> offsets;
     private final SplittableRandom random;
     private final long gapMsMax;
+    private final int extraRecordsMax;
     private boolean isStopped;
 
     /// @param offsets returns the offset up to which a partition may be deleted
     public RecordDeletions(
             SimCluster cluster, Topics topics, ToLongFunction<TopicPartition> offsets) {
+        this(cluster, topics, offsets, GAP_MS_MAX, RECORDS_MAX);
+    }
+
+    private RecordDeletions(
+            SimCluster cluster,
+            Topics topics,
+            ToLongFunction<TopicPartition> offsets,
+            long gapMsMax,
+            int extraRecordsMax) {
         this.client = cluster.newClient();
         this.topics = topics;
         this.durability = cluster.durability;
         this.offsets = offsets;
-        this.gapMsMax = cluster.setup.scaledMs(GAP_MS_MAX);
+        this.gapMsMax = cluster.setup.scaledMs(gapMsMax);
+        this.extraRecordsMax = extraRecordsMax;
         this.random = cluster.newRandom();
     }
 
@@ -47,6 +61,21 @@ public final class RecordDeletions implements Workload {
     public static RecordDeletions ofReadRecords(SimCluster cluster, Topics topics) {
         return new RecordDeletions(
                 cluster, topics, partition -> topics.history.readTo(partition) / 2);
+    }
+
+    /// Deletes one record at a time, so that brokers checkpoint many log start offsets.
+    public static RecordDeletions inSmallSteps(SimCluster cluster, Topics topics) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        return new RecordDeletions(
+                cluster,
+                topics,
+                partition ->
+                        offsets.merge(
+                                partition,
+                                0L,
+                                (last, _) -> Math.min(last + 1, topics.history.readTo(partition))),
+                SMALL_STEP_GAP_MS_MAX,
+                1);
     }
 
     /// Deletes nothing in a third of the runs, because a deletion can hide a skipped record.
@@ -77,7 +106,7 @@ public final class RecordDeletions implements Workload {
             delete(
                     partition,
                     Math.min(
-                            offsets.applyAsLong(partition) + random.nextInt(RECORDS_MAX),
+                            offsets.applyAsLong(partition) + random.nextInt(extraRecordsMax),
                             topics.history.readTo(partition)));
         }
         scheduleNext();

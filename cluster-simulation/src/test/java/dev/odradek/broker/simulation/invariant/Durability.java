@@ -88,6 +88,11 @@ public final class Durability implements MissingRecords {
     }
 
     @Override
+    public boolean hasWrongEpoch(TopicPartition partition, long offset) {
+        return of(partition).map(each -> each.exposure.hasWrongEpoch(offset)).orElse(false);
+    }
+
+    @Override
     public boolean wasDamagedOnLeader(TopicPartition partition, LongPredicate baseOffset) {
         return of(partition)
                 .map(each ->

@@ -22,6 +22,7 @@ public final class Exposure {
     private final Map<Integer, Long> reached = new TreeMap<>();
     // The number of replicas that must lose a committed record before the partition may.
     private int copies = 1;
+    private LongPredicate wrongEpochs = _ -> false;
 
     void onLogEnd(int brokerId, long endOffset) {
         reached.merge(brokerId, endOffset, Math::max);
@@ -40,6 +41,15 @@ public final class Exposure {
 
     boolean wasDamaged(int brokerId, LongPredicate baseOffset) {
         return everDamaged.getOrDefault(brokerId, Set.of()).stream().anyMatch(baseOffset::test);
+    }
+
+    /// Notes that a replica's leader epoch checkpoint gives these offsets a later epoch.
+    public void onWrongEpoch(long fromOffset, long untilOffset) {
+        wrongEpochs = wrongEpochs.or(offset -> fromOffset <= offset && offset < untilOffset);
+    }
+
+    boolean hasWrongEpoch(long offset) {
+        return wrongEpochs.test(offset);
     }
 
     /// Notes that the damaged bytes are gone, and the replica only has to catch up.

@@ -48,6 +48,11 @@ public interface MissingRecords {
         return false;
     }
 
+    /// Whether damage to a replica's leader epoch checkpoint has given this offset a later epoch.
+    default boolean hasWrongEpoch(TopicPartition partition, long offset) {
+        return false;
+    }
+
     /// Whether a batch with a matching base offset was damaged on the newest leader.
     default boolean wasDamagedOnLeader(TopicPartition partition, LongPredicate baseOffset) {
         return false;

@@ -71,6 +71,9 @@ public final class TierWorkload implements Workload {
         var plan = TierPlan.draw(scenario, random);
         setup.settings.putAll(plan.brokerConfigs());
         setup.topicConfigs.putAll(plan.topicConfigs());
+        if (scenario.has(Trait.SHORT_CATALOG_TIMEOUT)) {
+            setup.settings.put("rlmm.config.remote.log.metadata.consume.wait.ms", "300");
+        }
         setup.timeoutMs = Math.max(setup.timeoutMs, PROGRESS_TIMEOUT_MS);
         if (scenario.has(Trait.FLUSHES)
                 && !scenario.hasAny(
