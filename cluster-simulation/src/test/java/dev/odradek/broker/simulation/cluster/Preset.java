@@ -31,6 +31,7 @@ public enum Preset {
                     entry(Trait.FREQUENT_FAULTS, 20),
                     entry(Trait.DISTURBED_SHUTDOWNS, 15),
                     entry(Trait.RIVAL_LEADERS, 15),
+                    entry(Trait.EARLY_RIVALRY, 25),
                     entry(Trait.WRONG_EPOCH_START, 2),
                     entry(Trait.MISSED_UNCLEAN_ELECTION, 2),
                     entry(Trait.SMALL_SEGMENTS, 60),

@@ -60,6 +60,8 @@ public enum Trait {
     MANY_PARTITIONS(0),
     /// Two replicas lead in quick turns without reaching each other, while the others freeze.
     RIVAL_LEADERS(0),
+    /// One rivalry precedes the faults, which cut most later ones short. Needs [#RIVAL_LEADERS].
+    EARLY_RIVALRY(0),
     /// A leader has a wrong offset in its leader epoch checkpoint when a follower returns.
     WRONG_EPOCH_START(0),
     /// An operator elects a stale replica uncleanly while the others are down.

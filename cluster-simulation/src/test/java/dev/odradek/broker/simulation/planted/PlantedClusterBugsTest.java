@@ -25,17 +25,6 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         seed -> new ClusterRun(new Recipe(Preset.DEFAULT, seed)).run(),
                         MAX_SHORT_SEEDS,
                         PlantedRevertedFixes.ALL),
-                new Simulation(
-                        seed ->
-                                new ClusterRun(
-                                                new Recipe(Preset.DEFAULT, seed)
-                                                        .withOnly(
-                                                                List.of(
-                                                                        Trait.RIVAL_LEADERS
-                                                                                .name())))
-                                        .run(),
-                        MAX_SHORT_SEEDS,
-                        PlantedRevertedFixes.AMONG_RIVALS),
                 cluster(Preset.PLAIN, PlantedClusterBugs.ALL),
                 cluster(Preset.LOSSES, PlantedClusterBugs.UNDER_FREQUENT_FAULTS),
                 cluster(

@@ -49,12 +49,7 @@ final class PlantedRevertedFixes {
                             .plantedBy(
                                     PlantedHandoverBugsTest.FORGETS_HOLD,
                                     PlantedHandoverBugsTest.BEGINS_WITHOUT_HOLD)
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 78, SEARCH));
-
-    /// The default sweep needs thousands of seeds for this one, because other faults mostly end a
-    /// rivalry early. Its search has only `RIVAL_LEADERS`.
-    static final List<PlantedBug> AMONG_RIVALS =
-            List.of(
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 78, SEARCH),
                     bug(60, "EPOCHS_COMPARED_WITHIN_ONE_RESPONSE_IN_CLUSTER")
                             .describedAs(
                                     "a follower appends a batch of an older epoch that has replaced one in flight")

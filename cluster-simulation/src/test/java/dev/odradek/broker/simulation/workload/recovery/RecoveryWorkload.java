@@ -31,6 +31,7 @@ public final class RecoveryWorkload implements Workload {
     private final boolean actsDuringFaults;
     private final boolean disturbsShutdowns;
     private final boolean hasRivalLeaders;
+    private final boolean hasEarlyRivalry;
     private boolean hasLost;
 
     public RecoveryWorkload(SimCluster cluster, Topics topics, Scenario scenario) {
@@ -44,6 +45,7 @@ public final class RecoveryWorkload implements Workload {
                 scenario.has(Trait.ACKS_ONE) ? new LeaderOnlyProducer(cluster, topics) : null;
         this.disturbsShutdowns = scenario.has(Trait.DISTURBED_SHUTDOWNS);
         this.hasRivalLeaders = scenario.has(Trait.RIVAL_LEADERS);
+        this.hasEarlyRivalry = hasRivalLeaders && scenario.has(Trait.EARLY_RIVALRY);
         this.actsDuringFaults = !scenario.has(Trait.CALM) && cluster.newRandom().nextBoolean();
         cluster.ledger
                 .durability()
@@ -51,6 +53,14 @@ public final class RecoveryWorkload implements Workload {
                     hasLost = true;
                     cluster.note(partition + " has lost its records from offset " + offset);
                 });
+    }
+
+    @Override
+    public void prepare() {
+        if (producer != null && hasEarlyRivalry) {
+            topics.awaitReady();
+            new RivalLeaders(cluster, topics, producer).runOnce();
+        }
     }
 
     @Override
