@@ -67,7 +67,12 @@ record ReplicaTrio(
         cluster.when(() -> committed() > before, step);
     }
 
-    long committed() {
+    /// Like [#commitMore], but twice, so that the followers' high watermarks have advanced too.
+    void commitEverywhere(Runnable step) {
+        commitMore(() -> commitMore(step));
+    }
+
+    private long committed() {
         return cluster.durability.of(partition).map(each -> each.lineage.committed()).orElse(0L);
     }
 

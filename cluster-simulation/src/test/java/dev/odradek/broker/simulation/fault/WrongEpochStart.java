@@ -38,28 +38,22 @@ public final class WrongEpochStart implements Workload {
 
     @Override
     public void begin() {
-        ReplicaTrio.await(
-                cluster,
-                topics,
-                trio ->
-                        trio.commitMore(() ->
-                                trio.commitMore(() ->
-                                        cluster.when(
-                                                () -> Outage.canBegin(trio.straggler()),
-                                                () -> leaveBehind(trio)))));
+        ReplicaTrio.await(cluster, topics, trio -> trio.commitEverywhere(() -> leaveBehind(trio)));
     }
 
     private void leaveBehind(ReplicaTrio trio) {
-        Outage outage = Outage.begin(cluster, trio.straggler());
         cluster.when(
-                outage::isDown,
-                () ->
-                        trio.elect(
-                                trio.follower(),
-                                () ->
-                                        trio.commitMore(() ->
-                                                trio.commitMore(
-                                                        () -> restartWithDamage(trio, outage)))));
+                () -> Outage.canBegin(trio.straggler()),
+                () -> {
+                    Outage outage = Outage.begin(cluster, trio.straggler());
+                    cluster.when(outage::isDown, () -> beginEpoch(trio, outage));
+                });
+    }
+
+    private void beginEpoch(ReplicaTrio trio, Outage outage) {
+        trio.elect(
+                trio.follower(),
+                () -> trio.commitEverywhere(() -> restartWithDamage(trio, outage)));
     }
 
     private void restartWithDamage(ReplicaTrio trio, Outage outage) {
