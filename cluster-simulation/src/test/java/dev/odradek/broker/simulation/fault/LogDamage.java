@@ -222,11 +222,13 @@ public final class LogDamage {
             return;
         }
         boolean isLocal = !isTiered();
-        // Few logs of a short run have a segment to lose, so those that do get more of this fault.
+        // Few logs of a short run have an earlier epoch or a segment to lose, so those that do get
+        // more of these faults.
         if (cluster.setup.isShortRun()
                 && isLocal
-                && random.nextBoolean()
-                && loseAnySegment(disk, target)) {
+                && ((random.nextBoolean() && loseAnySegment(disk, target))
+                        || (random.nextInt(3) > 0
+                                && restoreEpochFile(disk, target, random.nextLong())))) {
             return;
         }
         int choice = random.nextInt(8);
@@ -289,9 +291,18 @@ public final class LogDamage {
             DamagedSegment.truncate(disk, file, sizeBytes);
         }
         note(RecoveryEvent.AUXILIARY_FILE_DAMAGED, target, file + " to " + sizeBytes + " bytes");
-        if (isLocal && OutdatedEpochFile.restore(disk, target.directory, sizeBytes)) {
+        if (isLocal) {
+            boolean _ = restoreEpochFile(disk, target, sizeBytes);
+        }
+    }
+
+    /// See [OutdatedEpochFile#restore].
+    private boolean restoreEpochFile(Disk disk, Target target, long draw) throws IOException {
+        boolean isRestored = OutdatedEpochFile.restore(disk, target.directory, draw);
+        if (isRestored) {
             note(RecoveryEvent.AUXILIARY_FILE_DAMAGED, target, "outdated leader epochs");
         }
+        return isRestored;
     }
 
     /// After a crash, only a cut within a batch is certain to be noticed.
