@@ -29,7 +29,7 @@ public enum Preset {
                     entry(Trait.ONE_CONTROLLER, 65),
                     entry(Trait.TOPIC_CHANGES, 60),
                     entry(Trait.FREQUENT_FAULTS, 20),
-                    entry(Trait.DISTURBED_SHUTDOWNS, 15),
+                    entry(Trait.DISTURBED_SHUTDOWNS, 35),
                     entry(Trait.RIVAL_LEADERS, 15),
                     entry(Trait.EARLY_RIVALRY, 25),
                     entry(Trait.WRONG_EPOCH_START, 2),
