@@ -23,7 +23,7 @@ final class PlantedRevertedFixes {
                             .describedAs(
                                     "after a power cut, a leader adds a later epoch to an open transaction")
                             .plantedBy(PlantedTransactionBugs.NO_WRITE_WAITS)
-                            .foundBy(TransactionEpochs.ONE_EPOCH, 300323, SEARCH),
+                            .foundBy(TransactionEpochs.ONE_EPOCH, 500017, SEARCH),
                     bug(25, "OUTDATED_EPOCH_FILE_TRUSTED_IN_CLUSTER")
                             .describedAs(
                                     "recovery believes an outdated epoch checkpoint, and followers obey it")
@@ -35,21 +35,21 @@ final class PlantedRevertedFixes {
                                     PlantedDivergenceBugs.COMPARES_NO_BATCH,
                                     PlantedDivergenceBugs.OBEYS_AGAIN,
                                     PlantedDivergenceBugs.KEEPS_NO_COPY)
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 300403, SEARCH),
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 700200, SEARCH),
                     bug(26, "LOST_SEGMENT_SKIPPED_IN_CLUSTER")
                             .describedAs(
                                     "a segment that is lost with its indexes is skipped after a crash")
                             .plantedBy(
                                     dropCall(
                                             "log.recover.LostRecords", "readInventory", "contains"))
-                            .foundBy(PartitionReader.NO_OFFSET_SKIPPED, 300393, SEARCH),
+                            .foundBy(PartitionReader.NO_OFFSET_SKIPPED, 700059, SEARCH),
                     bug(8, "NEW_EPOCH_ENDS_HOLD_IN_CLUSTER")
                             .describedAs(
                                     "a reassignment during a controlled shutdown cancels the handover")
                             .plantedBy(
                                     PlantedHandoverBugsTest.FORGETS_HOLD,
                                     PlantedHandoverBugsTest.BEGINS_WITHOUT_HOLD)
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 78, SEARCH),
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 700360, SEARCH),
                     bug(60, "EPOCHS_COMPARED_WITHIN_ONE_RESPONSE_IN_CLUSTER")
                             .describedAs(
                                     "a follower appends a batch of an older epoch that has replaced one in flight")
@@ -57,7 +57,7 @@ final class PlantedRevertedFixes {
                                     PlantedDivergenceBugs.ACCEPTS_ASCENDING_EPOCHS,
                                     PlantedDivergenceBugs.FORGETS_LAST_EPOCH,
                                     PlantedDivergenceBugs.OVERWRITES_SHARED_PAGES)
-                            .foundBy(History.OFFSETS_AGREE, 90, LONG));
+                            .foundBy(History.OFFSETS_AGREE, 700118, LONG));
 
     private PlantedRevertedFixes() {}
 }
