@@ -1,14 +1,14 @@
 package dev.odradek.log;
 
 import dev.odradek.base.check.BrokenInvariantException;
+import dev.odradek.base.check.TaskLock;
 import dev.odradek.base.task.LoopGuard;
 import java.nio.file.Path;
-import java.util.concurrent.locks.ReentrantLock;
 
 /// A log lock that is held during I/O. Event loop threads must not block on it, so they may only
 /// call `tryLock`.
 @SuppressWarnings("serial") // Never serialized.
-final class DiskLock extends ReentrantLock {
+final class DiskLock extends TaskLock {
     private final Path directory;
 
     /// @param directory the partition directory

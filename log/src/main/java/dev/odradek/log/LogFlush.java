@@ -3,6 +3,7 @@ package dev.odradek.log;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.check.Invariant;
+import dev.odradek.base.check.TaskLock;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.task.LoopGuard;
@@ -116,7 +117,7 @@ final class LogFlush {
     private final Disk disk;
     private final LogScheduler scheduler;
     private final RollMarker rollMarker;
-    private final ReentrantLock flushLock = new ReentrantLock();
+    private final ReentrantLock flushLock = new TaskLock();
 
     // Atomic, because a failed fsync is recorded at once, without waiting for the log's lock.
     private final AtomicReference<Status> status = new AtomicReference<>(Status.OPEN);

@@ -323,6 +323,11 @@ public final class SimDisk {
         return hasFailedOrStalled || volume.isBroken() || volume.capacityBytes() != UNLIMITED;
     }
 
+    /// Returns the files that the current process has open, once for each descriptor.
+    public synchronized List<Path> openFiles() {
+        return mount.openFiles();
+    }
+
     /// Returns the number of power cuts so far.
     public synchronized int powerCuts() {
         return powerCuts;

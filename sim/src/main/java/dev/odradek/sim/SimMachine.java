@@ -71,8 +71,15 @@ public final class SimMachine {
         processEnded();
     }
 
-    /// Records that the process has exited after a graceful shutdown.
+    /// Records that the process has exited after a graceful shutdown. It must have closed its
+    /// files, unless it has abandoned a blocked task or a faulty disk.
     public void exited() {
+        TaskRunner runner = tasks.runner();
+        if (runner.blockedIn(process).stream().allMatch(task -> task.equals(runner.running()))) {
+            LeakCheck.check(
+                    host.name(),
+                    disk.openFiles().stream().filter(file -> !disk.hasHadTrouble(file)).toList());
+        }
         kill();
     }
 

@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SimMount implements Disk {
     private final SimDisk disk;
     private final Set<Path> locks = new HashSet<>();
+    private final Set<SimOpenFile> openFiles = new LinkedHashSet<>();
     // Guarded by the disk's monitor, like all state reachable from here.
     boolean dead;
 
@@ -92,8 +94,18 @@ final class SimMount implements Disk {
                         disk.journal().set(parent(path), name(path), file);
                     }
                     boolean isReadOnly = access == Access.READ || access == Access.READ_DEVICE;
-                    return new SimOpenFile(disk, this, path, file, isReadOnly);
+                    var opened = new SimOpenFile(disk, this, path, file, isReadOnly);
+                    openFiles.add(opened);
+                    return opened;
                 });
+    }
+
+    void onClosed(SimOpenFile file) {
+        openFiles.remove(file);
+    }
+
+    List<Path> openFiles() {
+        return openFiles.stream().map(SimOpenFile::path).toList();
     }
 
     @Override

@@ -193,6 +193,7 @@ final class SimOpenFile implements DiskFile {
     public void close() {
         synchronized (disk) {
             closed = true;
+            mount.onClosed(this);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.odradek.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.base.check.TaskLock;
 import dev.odradek.base.logging.RateLimitedLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class TaskRunner {
                     "java.lang.VirtualThread",
                     "java.lang.System",
                     "jdk.internal.",
+                    TaskLock.class.getName(),
                     "java.util.concurrent.");
 
     private final ArrayDeque<SteppedThread> idle = new ArrayDeque<>();
@@ -73,7 +75,7 @@ final class TaskRunner {
         lane.update();
         running = new StartedTask(lane, null);
         try {
-            work.run();
+            LeakCheck.run(lane, work);
         } catch (VirtualMachineError e) {
             throw e;
         } catch (Throwable e) {
@@ -95,7 +97,7 @@ final class TaskRunner {
         Runnable guarded =
                 () -> {
                     try {
-                        work.run();
+                        LeakCheck.run(lane, work);
                     } catch (Throwable e) {
                         task.failure = e;
                     }

@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import dev.odradek.base.check.TaskLock;
 import dev.odradek.wire.TopicPartition;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +27,7 @@ final class PartitionLocks {
 
     final class Held implements AutoCloseable {
         private final TopicPartition partition;
-        private final ReentrantLock lock = new ReentrantLock();
+        private final ReentrantLock lock = new TaskLock();
         // The number of holders and waiters. Changed only inside the compute methods of `inUse`.
         private int users;
 

@@ -8,6 +8,7 @@ import static dev.odradek.wire.record.BatchLayout.MAGIC;
 import static dev.odradek.wire.record.BatchLayout.MAGIC_AT;
 import static dev.odradek.wire.record.BatchLayout.PREFIX_BYTES;
 
+import dev.odradek.base.check.TaskResources;
 import dev.odradek.base.disk.DiskFile;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
@@ -105,6 +106,7 @@ public final class BatchFileScan implements AutoCloseable {
         this.position = from;
         this.next = from;
         this.windowAt = from;
+        TaskResources.acquired(this);
     }
 
     /// Advances to the next batch and reads its header into [#batch].
@@ -371,6 +373,7 @@ public final class BatchFileScan implements AutoCloseable {
 
     @Override
     public void close() {
+        TaskResources.released(this);
         window.release();
         if (savedHeader != null) {
             savedHeader.release();

@@ -1,6 +1,7 @@
 package dev.odradek.raft.driver;
 
 import dev.odradek.base.check.Invariant;
+import dev.odradek.base.check.TaskLock;
 import dev.odradek.raft.record.RecordSerde;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BatchCodec;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class BatchAccumulator {
     private static final int NOT_LEADING = -1;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new TaskLock();
     // Guarded by lock.
     private final List<CompletedBatch> full = new ArrayList<>();
     private @Nullable OpenBatch open;

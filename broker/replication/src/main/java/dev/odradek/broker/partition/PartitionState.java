@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.check.TaskLock;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.base.task.LoopGuard;
 import dev.odradek.broker.partition.DelayedOperations.Completed;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("the partition's lock")
 final class PartitionState {
     final ReplicaContext context;
-    final ReentrantLock lock = new ReentrantLock();
+    final ReentrantLock lock = new TaskLock();
     final PartitionNotifier notifier = new PartitionNotifier();
     final InitialCopy initialCopy = new InitialCopy();
 
