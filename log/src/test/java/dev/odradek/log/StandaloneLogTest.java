@@ -95,6 +95,18 @@ final class StandaloneLogTest {
     }
 
     @Test
+    void closeMakesTheProducerSnapshotDurable() throws IOException {
+        PartitionLog log = open();
+        log.appendAsLeader(batch().producer(7, 0, 0).of("a"), 0, AppendOrigin.CLIENT);
+
+        log.maintenance().close();
+
+        Path snapshot = DIRECTORY.resolve("00000000000000000001.snapshot");
+        assertThat(disk.durable(snapshot)).isNotEmpty().isEqualTo(disk.peek(snapshot));
+        assertThat(disk.openFiles()).noneMatch(file -> file.toString().endsWith(".log"));
+    }
+
+    @Test
     void rewritesNothingAfterCleanShutdown() throws IOException {
         PartitionLog log = open();
         append(log);

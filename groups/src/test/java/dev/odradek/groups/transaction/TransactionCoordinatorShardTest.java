@@ -64,6 +64,12 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
+    void rejectsEndOfUnknownTransactionalId() {
+        assertThat(scenario.endError(5, new Producer(7, 0), true))
+                .isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    }
+
+    @Test
     void returnsInvalidProducerEpochBeforeVersion4() {
         scenario.init();
         var request =

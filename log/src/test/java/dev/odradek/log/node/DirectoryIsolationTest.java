@@ -144,6 +144,18 @@ final class DirectoryIsolationTest {
     }
 
     @Test
+    void newLogAvoidsAnIdleDirectoryThatDoesNotRespond() throws Exception {
+        gate.block((_, file) -> file.startsWith(STALLED));
+
+        for (int i = 0; i < PATHS.size(); i++) {
+            directories.changes().create(new TopicPartition("new", i), TOPIC, PLAIN, null);
+        }
+
+        await("the logs", () -> directories.all().size() == PATHS.size());
+        assertThat(directories.all()).noneMatch(log -> log.directory().startsWith(STALLED));
+    }
+
+    @Test
     void flushesOfManyLogsOverlap() throws Exception {
         List<PartitionLog> logs = logsIn(STALLED, 8 * IO_THREADS, FLUSHED);
         gate.block((call, file) -> call.equals("force") && file.toString().endsWith(".log"));

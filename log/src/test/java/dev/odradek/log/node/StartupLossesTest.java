@@ -51,6 +51,16 @@ final class StartupLossesTest {
     }
 
     @Test
+    void cleanShutdownReplacesTheEpochOfAnUnusedDirectoryEvenWithZero() {
+        node.directories.close(EPOCH);
+        node.open();
+
+        node.directories.close(0);
+
+        assertThat(killAndOpen()).isZero();
+    }
+
+    @Test
     void deletedPartitionIsNoLoss() {
         AllCheckpoints.of(node.directories).writeHighWatermarks();
         node.directories.delete(MovingNode.ORDERS);

@@ -1,11 +1,14 @@
 package dev.odradek.log.node;
 
 import static dev.odradek.log.Batches.batch;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.FlushConfig;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
@@ -64,6 +67,35 @@ final class WriteBackTest {
         return node.disk.trace().stream()
                 .filter(line -> line.startsWith("FORCE ") && line.endsWith(".log"))
                 .count();
+    }
+
+    /// The checkpoint stays one below the recovery point of the active segment.
+    @Test
+    void roundCheckpointsTheRecoveryPointsAtMostEveryFiveSeconds() {
+        PartitionLog log = logs(1).getFirst();
+        node.tasks.runForMs(5_000);
+
+        appendAndFlush(log);
+        assertThat(recoveryPoints()).contains("orders 0 1");
+
+        node.tasks.runForMs(4_999);
+        appendAndFlush(log);
+        assertThat(recoveryPoints()).contains("orders 0 1");
+
+        node.tasks.runForMs(1);
+        appendAndFlush(log);
+        assertThat(recoveryPoints()).contains("orders 0 5");
+    }
+
+    private void appendAndFlush(PartitionLog log) {
+        append(log);
+        append(log);
+        node.writeBack().round();
+    }
+
+    private List<String> recoveryPoints() {
+        Path file = SimulatedNode.DIRECTORY.resolve(OffsetCheckpoint.RECOVERY_POINT.fileName());
+        return new String(requireNonNull(node.disk.durable(file)), UTF_8).lines().toList();
     }
 
     @Test

@@ -185,6 +185,22 @@ class HandoverControlTest {
     }
 
     @Test
+    void newControllerStopsWaitingForALeaderThatTurnsOutNotToCooperate() {
+        create(3, 2);
+        cluster.reassign("t", List.of(2, 3));
+        cluster.loseLeadership(2);
+        cluster.lead(3);
+        var _ =
+                cluster.submit(
+                        Apis.ELECT_LEADERS, 2, new ElectLeadersRequest().topicPartitions(null));
+        assertThat(partition().leader()).isEqualTo(3);
+
+        cluster.heartbeat(3, _ -> {});
+
+        assertThat(partition().leader()).isEqualTo(2);
+    }
+
+    @Test
     void replacesKafkaLeaderAtOnceIfItsHighWatermarkAdvances() {
         create(3);
         cluster.reassign("t", List.of(1));

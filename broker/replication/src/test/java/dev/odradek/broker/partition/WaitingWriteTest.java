@@ -1,0 +1,143 @@
+package dev.odradek.broker.partition;
+
+import static dev.odradek.broker.partition.TestLogs.BROKER;
+import static dev.odradek.broker.partition.TestLogs.batch;
+import static dev.odradek.broker.partition.TestLogs.registration;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.disk.RealDisk;
+import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.wire.ErrorCode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests a writer that waits for the [WriteLock] while another one is blocked on the disk. It must
+/// take its turn afterward, or give up at once when the leadership changes.
+@SuppressWarnings("NullAway.Init") // initialized in open()
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class WaitingWriteTest {
+    private static final List<Integer> REPLICAS = List.of(BROKER, 2, 3);
+
+    private final DiskGate gate = new DiskGate();
+    private TestLogs logs;
+    private Partition partition;
+
+    @BeforeEach
+    void open(@TempDir Path path) {
+        logs = new TestLogs(path, gate.around(new RealDisk()));
+        partition = logs.partition(0);
+        elect(BROKER, 0);
+        assertThat(append()).isEqualTo(ErrorCode.NONE);
+    }
+
+    @AfterEach
+    void close() {
+        gate.open();
+        logs.close();
+    }
+
+    @Test
+    void appendFailsWhenTheLeaderStepsDown() throws Exception {
+        CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
+        Future<ErrorCode> waiting = startWaiting(this::append);
+
+        elect(2, 1);
+
+        assertThat(waiting.get()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        gate.open();
+        assertThat(blocked.get()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
+    void followerSeesTheLateAppendOfTheFormerLeader() throws Exception {
+        CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
+        elect(2, 1);
+        Future<@Nullable Long> waiting = startWaiting(this::endOffsetAsFollower);
+
+        gate.open();
+
+        assertThat(waiting.get()).isEqualTo(2);
+        assertThat(blocked.get()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
+    void followerGivesUpWhenAnotherBrokerIsElected() throws Exception {
+        assertFollowerGivesUpOnElectionOf(3);
+    }
+
+    @Test
+    void followerGivesUpWhenThisBrokerIsElected() throws Exception {
+        assertFollowerGivesUpOnElectionOf(BROKER);
+    }
+
+    private void assertFollowerGivesUpOnElectionOf(int leader) throws Exception {
+        CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
+        elect(2, 1);
+        Future<@Nullable Long> waiting = startWaiting(this::endOffsetAsFollower);
+
+        elect(leader, 2);
+
+        assertThat(waiting.get()).isNull();
+        gate.open();
+        blocked.get();
+    }
+
+    @Test
+    void replacementOfTheLogWaitsForTheAppend() throws Exception {
+        CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
+        var endOffsetAtSwap = new CompletableFuture<Long>();
+        Future<Boolean> waiting =
+                startWaiting(() ->
+                        partition.replaceLog(() -> {
+                            endOffsetAtSwap.complete(partition.log().logEndOffset());
+                            return null;
+                        }));
+
+        gate.open();
+
+        assertThat(waiting.get()).isFalse();
+        assertThat(endOffsetAtSwap).isCompletedWithValue(2L);
+        assertThat(blocked.get()).isEqualTo(ErrorCode.NONE);
+    }
+
+    /// Starts `write` on another thread, and returns when it waits for the write lock.
+    private static <T extends @Nullable Object> Future<T> startWaiting(Callable<T> write) {
+        var result = new FutureTask<T>(write);
+        Thread writer = Thread.ofPlatform().daemon().start(result);
+        while (!(LockSupport.getBlocker(writer) instanceof Condition)) {
+            assertThat(result).isNotDone();
+            assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
+            Thread.onSpinWait();
+        }
+        return result;
+    }
+
+    private void elect(int leader, int epoch) {
+        partition.apply(registration(leader, epoch, REPLICAS, REPLICAS));
+    }
+
+    private ErrorCode append() {
+        return partition.append(batch("a"), AppendOrigin.CLIENT, true)
+                        instanceof AppendOutcome.Rejected rejected
+                ? rejected.error()
+                : ErrorCode.NONE;
+    }
+
+    private @Nullable Long endOffsetAsFollower() {
+        return partition.writeAsFollower(1, 0, PartitionLog::logEndOffset);
+    }
+}
