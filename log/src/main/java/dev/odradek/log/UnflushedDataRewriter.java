@@ -59,7 +59,12 @@ final class UnflushedDataRewriter {
 
     private ByteRange range(Path file, long from, long until) throws IOException {
         FileLease lease = state.environment.handles().leaseExisting(file);
-        return new ByteRange(lease, from, Math.min(until, lease.file().sizeBytes()));
+        try {
+            return new ByteRange(lease, from, Math.min(until, lease.file().sizeBytes()));
+        } catch (IOException | RuntimeException e) {
+            lease.release();
+            throw e;
+        }
     }
 
     private void rewrite(Segment segment, ByteRange range) throws IOException {

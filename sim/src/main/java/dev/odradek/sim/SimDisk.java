@@ -328,6 +328,14 @@ public final class SimDisk {
         return mount.openFiles();
     }
 
+    /// Checks that the process of a mount, current or earlier, has closed all its files, unless a
+    /// crash has interrupted it.
+    public synchronized void checkFilesClosed(Disk process) {
+        if (process instanceof SimMount stopped && !stopped.hasCrashedInCall) {
+            LeakCheck.check("the stopped process", stopped.openFiles());
+        }
+    }
+
     /// Returns the number of power cuts so far.
     public synchronized int powerCuts() {
         return powerCuts;
@@ -506,6 +514,7 @@ public final class SimDisk {
         crashAfterCall = false;
         crashAtCall = UNLIMITED;
         caller.dead = true;
+        caller.hasCrashedInCall = true;
         onCrash.run();
         throw new NodeCrashed(call + " " + path);
     }

@@ -25,6 +25,7 @@ final class SimMount implements Disk {
     private final Set<SimOpenFile> openFiles = new LinkedHashSet<>();
     // Guarded by the disk's monitor, like all state reachable from here.
     boolean dead;
+    boolean hasCrashedInCall;
 
     SimMount(SimDisk disk) {
         this.disk = disk;
@@ -67,6 +68,14 @@ final class SimMount implements Disk {
 
     @Override
     public DiskFile open(Path path, Access access) throws IOException {
+        SimOpenFile opened = openFile(path, access);
+        synchronized (disk) {
+            openFiles.add(opened);
+        }
+        return opened;
+    }
+
+    private SimOpenFile openFile(Path path, Access access) throws IOException {
         return call(
                 DiskCall.OPEN,
                 path,
@@ -94,9 +103,7 @@ final class SimMount implements Disk {
                         disk.journal().set(parent(path), name(path), file);
                     }
                     boolean isReadOnly = access == Access.READ || access == Access.READ_DEVICE;
-                    var opened = new SimOpenFile(disk, this, path, file, isReadOnly);
-                    openFiles.add(opened);
-                    return opened;
+                    return new SimOpenFile(disk, this, path, file, isReadOnly);
                 });
     }
 

@@ -90,7 +90,6 @@ final class FailedMoveTest {
             assertThat(TestNode.values(node.log())).as(failure).isEqualTo(values);
         }
         node.directories.close(1);
-        assertThat(node.disk.openFiles()).as(failure).isEmpty();
         node.disk.cutPower();
         assertThat(TestNode.values(node.start())).as(failure).isEqualTo(values);
         return true;

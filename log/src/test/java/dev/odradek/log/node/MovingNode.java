@@ -42,6 +42,7 @@ final class MovingNode {
     LogConfig config =
             LogConfig.defaults()
                     .with(SegmentConfig.DEFAULTS.withSegmentBytes(700).withIndexIntervalBytes(0));
+    private HandleCache handles;
     SimTasks tasks;
     Disk mount;
     LogDirectories directories;
@@ -81,14 +82,19 @@ final class MovingNode {
     }
 
     void open() {
+        if (directories != null && directories.isClosed()) {
+            handles.close();
+            disk.checkFilesClosed(mount);
+        }
         tasks = new SimTasks(clock, random.split());
         mount = disk.mount();
+        handles = new HandleCache(mount, 10_000);
         LogConfig loadedWith = config;
         directories =
                 LogDirectories.open(
                         clock,
                         tasks,
-                        new HandleCache(mount, 10_000),
+                        handles,
                         random.split(),
                         LogDirectorySettings.defaults(List.of(A, B, C), "cluster", 1),
                         _ -> loadedWith);

@@ -36,6 +36,7 @@ public final class SimulatedNode {
     public final SimDisk disk;
     private final SplittableRandom random;
     private final LogConfig config;
+    private HandleCache handles;
     public Disk mount;
     public SimTasks tasks;
     public LogDirectories directories;
@@ -68,17 +69,22 @@ public final class SimulatedNode {
 
     /// Starts the node with a different clock from the one that drives its timers.
     @Nullable PartitionLog boot(Clock nodeClock) {
+        if (directories != null && directories.isClosed()) {
+            checkFilesClosed();
+        }
         tasks = new SimTasks(clock, random.split());
         mount = disk.mount();
+        handles = new HandleCache(mount, HANDLES);
         directories =
                 LogDirectories.open(
-                        nodeClock,
-                        tasks,
-                        new HandleCache(mount, HANDLES),
-                        random.split(),
-                        settings(),
-                        _ -> config);
+                        nodeClock, tasks, handles, random.split(), settings(), _ -> config);
         return directories.get(ORDERS);
+    }
+
+    /// Checks that the node, which has stopped, has left no file open outside its cache.
+    void checkFilesClosed() {
+        handles.close();
+        disk.checkFilesClosed(mount);
     }
 
     WriteBack writeBack() {

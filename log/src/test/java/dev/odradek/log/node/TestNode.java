@@ -156,8 +156,11 @@ public final class TestNode implements AutoCloseable {
                         return all;
                     }
                     ByteBuf part = Unpooled.buffer();
-                    slice.readInto(part);
-                    slice.release();
+                    try {
+                        slice.readInto(part);
+                    } finally {
+                        slice.release();
+                    }
                     long before = next;
                     var scanner = new dev.odradek.wire.record.BatchScanner().over(part);
                     while (scanner.next()) {
