@@ -156,6 +156,23 @@ final class DirectoryIsolationTest {
     }
 
     @Test
+    void failsOnlyTheNamedDirectoryAndOnlyWhileItIsStalled() throws Exception {
+        PartitionLog log = logIn(STALLED, FLUSHED);
+        directories.failIfStalled(STALLED);
+        gate.block((call, file) -> file.startsWith(STALLED) && isFlush(call));
+        append(log);
+        gate.awaitBlocked(1);
+        await("the stall", this::sampleStall);
+
+        directories.failIfStalled(HEALTHY);
+        assertThat(log.failure()).isNull();
+        directories.failIfStalled(STALLED);
+
+        await("the failure", () -> directories.isOffline(STALLED));
+        assertThat(directories.offlineCount()).isOne();
+    }
+
+    @Test
     void flushesOfManyLogsOverlap() throws Exception {
         List<PartitionLog> logs = logsIn(STALLED, 8 * IO_THREADS, FLUSHED);
         gate.block((call, file) -> call.equals("force") && file.toString().endsWith(".log"));
