@@ -25,7 +25,8 @@ public final class TaskResources {
         }
     }
 
-    /// Has no effect unless the current thread holds the resource.
+    /// Also called for a resource that is meant to outlive the task. Has no effect unless the
+    /// current thread holds the resource.
     public static void released(Object resource) {
         if (isTracked) {
             HELD.get().remove(resource);

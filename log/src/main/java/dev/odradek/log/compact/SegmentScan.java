@@ -1,5 +1,6 @@
 package dev.odradek.log.compact;
 
+import dev.odradek.base.check.TaskResources;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.BatchPosition;
@@ -19,6 +20,10 @@ final class SegmentScan implements AutoCloseable {
         this.segment = segment;
         this.lease = lease;
         this.scan = scan;
+        if (scan != null) {
+            // A throttled cleaning continues in a later task.
+            TaskResources.released(scan);
+        }
     }
 
     /// @param fromOffset the scan starts at the first batch that ends at or after this offset
