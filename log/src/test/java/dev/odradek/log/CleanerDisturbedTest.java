@@ -186,6 +186,23 @@ final class CleanerDisturbedTest {
     }
 
     @Test
+    void errorInASegmentThatRetentionHasDeletedLeavesTheLogCleanable() throws IOException {
+        onChange(
+                "write 00000000000000000000.log.cleaned",
+                () -> {
+                    log.deleteRecordsBefore(3);
+                    assertThat(log.maintenance().applyRetention()).isEqualTo(1);
+                    disk.failAfter(0);
+                });
+
+        clean(node);
+
+        assertThat(disk.hasFailed()).isTrue();
+        assertThat(cleanedUpTo(node, ORDERS)).isEqualTo(5);
+        assertNoLeftovers();
+    }
+
+    @Test
     void appendsAndReadsContinueDuringCleaning() throws IOException {
         onChange("write 00000000000000000000.log.cleaned", () -> append(log, batch().pairs("e=5")));
 

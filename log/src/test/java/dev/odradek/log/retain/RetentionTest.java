@@ -35,6 +35,7 @@ final class RetentionTest {
         assertThat(retention.byTime(SEGMENTS, 1_000, 2_000).count()).isZero();
         assertThat(retention.byTime(SEGMENTS, 1_000, 2_001).count()).isEqualTo(1);
         assertThat(retention.byTime(SEGMENTS, 1_000, 10_000).count()).isEqualTo(3);
+        assertThat(retention.byTime(SEGMENTS, 0, 1_001).count()).isEqualTo(1);
         assertThat(retention.byTime(SEGMENTS, -1, 10_000).count()).isZero();
     }
 

@@ -48,8 +48,8 @@ final class QuorumNetwork {
     int requestsSent;
     // The requests that have reached another node than the intended one.
     int misdirected;
-    // The node that sends corrupt records in its fetch responses, or 0 for none.
-    int corruptNode;
+    // The node that sends corrupt records in its fetch responses, or -1 for none.
+    int corruptNode = -1;
     // Changes a copy of the records that `corruptNode` sends.
     Consumer<ByteBuf> damage =
             records -> {

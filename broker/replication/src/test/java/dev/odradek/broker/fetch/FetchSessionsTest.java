@@ -127,6 +127,15 @@ class FetchSessionsTest {
         assertThat(create(false, 1, 101)).isNotNull();
     }
 
+    @Test
+    void evictsNoSessionUntilMoreThanTheEvictionTimeHasPassed() {
+        create(false, 1, 0);
+        create(false, 1, 0);
+
+        assertThat(create(false, 5, EVICTION_MS)).isNull();
+        assertThat(create(false, 5, EVICTION_MS + 1)).isNotNull();
+    }
+
     private static void touch(@Nullable FetchSession session, long nowMs) {
         if (session != null) {
             session.applyRequest(1, true, java.util.Map.of(), List.of(), nowMs);
