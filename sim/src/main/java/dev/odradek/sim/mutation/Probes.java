@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 /// Records the mutants that would have changed the behavior of this JVM, by their numbers. Edited
 /// code calls it from any thread. It takes no lock, which could change a simulation's schedule.
 public final class Probes {
-    static final int NUMBER_MAX = 10_000;
+    static final int NUMBER_MAX = 20_000;
 
     private static final ClassDesc TYPE = ClassDesc.of(Probes.class.getName());
     private static final AtomicIntegerArray HITS = new AtomicIntegerArray(NUMBER_MAX + 1);

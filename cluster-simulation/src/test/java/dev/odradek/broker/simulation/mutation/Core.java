@@ -45,7 +45,7 @@ final class Core {
                     ".*\\.(CleanerStatus|DelayedRequestCounter|ExpiredRequests)\\..*",
                     ".*\\.DisputedTruncations\\..*",
                     // Assertions: dropping one changes nothing unless there is a second bug.
-                    ".*\\.base\\.check\\.Invariant\\..*",
+                    ".*\\.base\\.check\\.(Invariant|TaskResources)\\..*",
                     ".*\\.(DiskLock\\.checkHeld|LoopGuard\\.check\\w*)",
                     // The marks of a Moment, which only a simulation observes.
                     ".*\\.reach",
@@ -65,6 +65,9 @@ final class Core {
                     "broker/coordinator",
                     "broker/repair",
                     "broker/tier",
+                    "broker/request",
+                    "broker/share",
+                    "broker/balancer",
                     "cluster-simulation");
 
     /// Planted bugs need JVMs of their own. The seeds of a measurement replace those of
