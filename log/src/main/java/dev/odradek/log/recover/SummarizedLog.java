@@ -54,7 +54,6 @@ public final class SummarizedLog {
             return null;
         }
         producers.snapshots().deleteStrays(segments);
-        producers.logStartOffset(startOffset);
         return new RecoveredLog(
                 List.copyOf(segments),
                 producers,
