@@ -2,9 +2,10 @@ package dev.odradek.sim;
 
 import static dev.odradek.sim.LeakCheck.NOTHING_LEAKS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import static org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder.request;
 
 import dev.odradek.base.check.TaskLock;
-import dev.odradek.base.check.TaskResources;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.task.TaskQueue;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 class LeakCheckTest {
     private static final Path FILE = Path.of("/file");
@@ -55,14 +58,25 @@ class LeakCheckTest {
         }
     }
 
-    /// The extension has begun a task for this test, so the lock is tracked.
     @Test
-    void tracksTheThreadOfATest() {
-        lock.lock();
-        try {
-            assertThat(TaskResources.endTask(0)).containsExactly(lock);
-        } finally {
-            lock.unlock();
+    void testMustReleaseItsLock() {
+        var listener = new SummaryGeneratingListener();
+
+        LauncherFactory.create()
+                .execute(request().selectors(selectClass(Leaking.class)).build(), listener);
+
+        var failures = listener.getSummary().getFailures();
+        assertThat(failures).hasSize(1);
+        NOTHING_LEAKS.assertViolatedBy(() -> {
+            throw failures.getFirst().getException();
+        });
+    }
+
+    /// Run only by [#testMustReleaseItsLock].
+    static class Leaking {
+        @Test
+        void keepsALock() {
+            assertThat(new TaskLock().tryLock()).isTrue();
         }
     }
 

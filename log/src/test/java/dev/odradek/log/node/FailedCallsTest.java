@@ -176,7 +176,6 @@ final class FailedCallsTest {
                 assertExpected(e);
                 return;
             }
-            node.directories.markInUse();
             node.directories.recordBrokerEpoch(BROKER_EPOCH + 1);
             finish();
         }

@@ -3,11 +3,16 @@ package dev.odradek.log.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.HandleCache;
+import dev.odradek.base.measure.Timer;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,9 +58,21 @@ final class StartupLossesTest {
     @Test
     void cleanShutdownReplacesTheEpochOfAnUnusedDirectoryEvenWithZero() {
         node.directories.close(EPOCH);
-        node.open();
+        LogDirectories unused =
+                new LogStartup(
+                                node.clock,
+                                node.tasks,
+                                new HandleCache(node.mount, 100),
+                                new SplittableRandom(1),
+                                LogDirectorySettings.defaults(
+                                        List.of(MovingNode.A, MovingNode.B, MovingNode.C),
+                                        "cluster",
+                                        1),
+                                _ -> node.config,
+                                new Timer(node.clock))
+                        .load(Map.of(), Set.of());
 
-        node.directories.close(0);
+        unused.close(0);
 
         assertThat(killAndOpen()).isZero();
     }

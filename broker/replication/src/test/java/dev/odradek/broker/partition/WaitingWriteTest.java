@@ -12,13 +12,13 @@ import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.wire.ErrorCode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,11 +66,11 @@ class WaitingWriteTest {
     void followerSeesTheLateAppendOfTheFormerLeader() throws Exception {
         CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
         elect(2, 1);
-        Future<@Nullable Long> waiting = startWaiting(this::endOffsetAsFollower);
+        Future<Optional<Long>> waiting = startWaiting(this::endOffsetAsFollower);
 
         gate.open();
 
-        assertThat(waiting.get()).isEqualTo(2);
+        assertThat(waiting.get()).contains(2L);
         assertThat(blocked.get()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 
@@ -87,11 +87,11 @@ class WaitingWriteTest {
     private void assertFollowerGivesUpOnElectionOf(int leader) throws Exception {
         CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
         elect(2, 1);
-        Future<@Nullable Long> waiting = startWaiting(this::endOffsetAsFollower);
+        Future<Optional<Long>> waiting = startWaiting(this::endOffsetAsFollower);
 
         elect(leader, 2);
 
-        assertThat(waiting.get()).isNull();
+        assertThat(waiting.get()).isEmpty();
         gate.open();
         blocked.get();
     }
@@ -115,7 +115,7 @@ class WaitingWriteTest {
     }
 
     /// Starts `write` on another thread, and returns when it waits for the write lock.
-    private static <T extends @Nullable Object> Future<T> startWaiting(Callable<T> write) {
+    private static <T> Future<T> startWaiting(Callable<T> write) {
         var result = new FutureTask<T>(write);
         Thread writer = Thread.ofPlatform().daemon().start(result);
         while (!(LockSupport.getBlocker(writer) instanceof Condition)) {
@@ -137,7 +137,7 @@ class WaitingWriteTest {
                 : ErrorCode.NONE;
     }
 
-    private @Nullable Long endOffsetAsFollower() {
-        return partition.writeAsFollower(1, 0, PartitionLog::logEndOffset);
+    private Optional<Long> endOffsetAsFollower() {
+        return Optional.ofNullable(partition.writeAsFollower(1, 0, PartitionLog::logEndOffset));
     }
 }

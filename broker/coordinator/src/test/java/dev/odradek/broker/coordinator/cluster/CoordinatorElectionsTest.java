@@ -30,6 +30,7 @@ import dev.odradek.wire.metadata.RemoveTopicRecord;
 import dev.odradek.wire.metadata.TopicRecord;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,7 +137,7 @@ class CoordinatorElectionsTest {
         tasks.runDue();
 
         assertThat(all).isCompletedWithValue(List.of("state"));
-        assertThat(absent.getNow(null)).isEmpty();
+        assertThat(absent).isCompletedWithValue(Optional.empty());
     }
 
     private void elect(int leader) {
