@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class SimMount implements Disk {
     private final SimDisk disk;
     private final Set<Path> locks = new HashSet<>();
+    private final Set<SimOpenFile> openFiles = new LinkedHashSet<>();
     // Guarded by the disk's monitor, like all state reachable from here.
     boolean dead;
+    boolean hasCrashedInCall;
 
     SimMount(SimDisk disk) {
         this.disk = disk;
@@ -65,6 +68,14 @@ final class SimMount implements Disk {
 
     @Override
     public DiskFile open(Path path, Access access) throws IOException {
+        SimOpenFile opened = openFile(path, access);
+        synchronized (disk) {
+            openFiles.add(opened);
+        }
+        return opened;
+    }
+
+    private SimOpenFile openFile(Path path, Access access) throws IOException {
         return call(
                 DiskCall.OPEN,
                 path,
@@ -94,6 +105,14 @@ final class SimMount implements Disk {
                     boolean isReadOnly = access == Access.READ || access == Access.READ_DEVICE;
                     return new SimOpenFile(disk, this, path, file, isReadOnly);
                 });
+    }
+
+    void onClosed(SimOpenFile file) {
+        openFiles.remove(file);
+    }
+
+    List<Path> openFiles() {
+        return openFiles.stream().map(SimOpenFile::path).toList();
     }
 
     @Override
