@@ -90,6 +90,12 @@ public final class PartitionDurability {
             exposure.limitCopies(now.isr().size() + now.elr().size());
             everRemoved.addAll(Replicas.without(before.replicas(), now.replicas()));
         }
+        if (before != null) {
+            // A replica that is being added again was removed in an image that no check has seen.
+            now.addingReplicas().stream()
+                    .filter(Replicas.original(before)::contains)
+                    .forEach(everRemoved::add);
+        }
         deleted.retainHolders(now.replicas());
         allowsUncleanElections |=
                 config.replicas().uncleanLeaderElection() || Boolean.parseBoolean(stored(UNCLEAN));

@@ -67,7 +67,16 @@ class ReplicationSettingsTest extends SettingsFixture {
 
     @Test
     void followerLearnsHighWatermarkIfTimeoutEqualsWait() {
-        startReplicated("replica.socket.timeout.ms=500 replica.fetch.wait.max.ms=500");
+        launch(
+                setup(
+                        1,
+                        3,
+                        "replica.socket.timeout.ms=500 replica.fetch.wait.max.ms=500 max.incremental.fetch.session.cache.slots=0"));
+        cluster.network.quality(
+                node(2).machine.host(),
+                node(3).machine.host(),
+                new LinkQuality(20_000_000, 0, 0, 0));
+        createTopic(TOPIC, 1, 2, 3, 1);
         write(1, 1);
         run(2_000);
 
