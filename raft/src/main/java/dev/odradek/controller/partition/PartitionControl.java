@@ -407,7 +407,14 @@ public final class PartitionControl {
                                 partitionId,
                                 partition)
                         : view.change(topic, partitionId, partition);
-        change.directory(brokerId, directory).record().ifPresent(records::add);
+        Optional<VersionedRecord> record = change.directory(brokerId, directory).record();
+        record.ifPresent(records::add);
+        if (record.isPresent() && !isOffline) {
+            // A replica that was assigned to an offline directory may be able to lead now.
+            var changed = (PartitionChangeRecord) record.get().message();
+            view.electIfLeaderless(topic, partitionId, ImageDelta.changed(partition, changed))
+                    .ifPresent(records::add);
+        }
         return ErrorCode.NONE;
     }
 }

@@ -91,6 +91,17 @@ class ReplicaDirectoriesTest {
     }
 
     @Test
+    void electsTheLastLeaderOnceItIsAssignedToAnOnlineDirectory() {
+        Uuid alone = cluster.create(assigned("u", assignment(0, 3))).topicId();
+        assign(3, DirectoryId.LOST, alone, 0);
+        assertThat(cluster.partition("u", 0).hasLeader()).isFalse();
+
+        assign(3, SECOND, alone, 0);
+
+        assertThat(cluster.partition("u", 0).leader()).isEqualTo(3);
+    }
+
+    @Test
     void rejectsUnknownReplicasAndStaleBrokerEpoch() {
         assertThat(codes(assign(2, TestCluster.directory(2), topicId, 0, 7)))
                 .containsExactly(
