@@ -2,6 +2,7 @@ package dev.odradek.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.Invariant;
+import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.epoch.LeaderEpochs;
@@ -10,6 +11,7 @@ import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.ProducerReplay;
 import dev.odradek.log.retain.Retention;
 import dev.odradek.log.retain.RetentionConfig;
+import dev.odradek.log.segment.BatchPosition;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
@@ -263,6 +265,37 @@ final class LogTrimmer {
             return segment.truncationPosition(offset);
         } catch (DamagedSegmentException e) {
             throw state.health.failedToRead("truncation to offset " + offset, e);
+        }
+    }
+
+    /// See [PartitionLog#endOfBatchesBefore].
+    long endOfBatchesBefore(long offset) throws IOException {
+        SegmentList segments = state.segments;
+        int index = segments.floor(offset);
+        if (index < 0 || offset >= state.end.offset()) {
+            return offset;
+        }
+        Segment segment = segments.get(index);
+        FileLease lease = segment.file().lease();
+        try {
+            BatchPosition first = segment.find(lease, offset, segment.sizeBytes());
+            if (first == null) {
+                return offset;
+            }
+            BatchPosition kept = segment.findLast(lease, 0, first.position());
+            long keptEnd =
+                    kept != null
+                            ? kept.lastOffset() + 1
+                            : index > 0
+                                    ? segments.get(index - 1).readNextOffset()
+                                    : segment.baseOffset();
+            long committed = Math.min(state.highWatermark, Math.min(offset, first.baseOffset()));
+            return Math.max(Math.max(keptEnd, committed), Math.min(offset, state.startOffset));
+        } catch (DamagedSegmentException _) {
+            // The truncation itself decides about the damage.
+            return offset;
+        } finally {
+            lease.release();
         }
     }
 

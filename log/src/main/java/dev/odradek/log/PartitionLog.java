@@ -551,6 +551,17 @@ public final class PartitionLog {
         return truncate(offset, null);
     }
 
+    /// Returns the log end offset that is safe after a truncation at `offset`. That is lower if a
+    /// batch spans `offset`, or an uncommitted gap precedes it: replication could not continue from
+    /// there. Blocking.
+    public long endOfBatchesBefore(long offset) {
+        try {
+            return trimmer.endOfBatchesBefore(offset);
+        } catch (IOException e) {
+            throw state.health.failedToRead("truncation to offset " + offset, e);
+        }
+    }
+
     /// Like [#truncateTo], but keeps the removed bytes as `.damaged` files.
     public boolean setAsideFrom(long offset) {
         var kept = new KeptTail(state);

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -127,6 +128,18 @@ final class HighOffsetsTest {
         restart(stop);
 
         assertWhole(List.of("a", "b"), 2);
+    }
+
+    @Test
+    void endsATruncationBeforeAnUncommittedGap() {
+        copy(batch().offset(0).epoch(0).of("a"));
+        copy(batch().offset(10).epoch(0).of("b", "c"));
+        for (long offset : List.of(20L, 1L << 33)) {
+            var _ = node.log().appendAsFollower(batch().offset(offset).epoch(0).of("d"));
+        }
+
+        assertThat(LongStream.of(5, 11, 12, 20, 1L << 33).map(node.log()::endOfBatchesBefore))
+                .containsExactly(5L, 10L, 12L, 12L, 21L);
     }
 
     private void failAppendAt(long offset) {

@@ -399,7 +399,8 @@ final class FollowedPartition {
                                 followed.truncateFullyAndStartAt(offset);
                                 return true;
                             }
-                            return guard.obey(leaderEpochEnd, sample, offset, leaderStart);
+                            long end = followed.endOfBatchesBefore(offset);
+                            return guard.obey(leaderEpochEnd, sample, end, leaderStart);
                         });
         return changed != null && changed;
     }

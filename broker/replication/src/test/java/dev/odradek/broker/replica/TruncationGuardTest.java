@@ -11,6 +11,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReplicaConfig;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.epoch.EpochEndOffset;
+import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.sim.DiskCall;
@@ -135,6 +136,17 @@ class TruncationGuardTest {
 
         assertThat(guard.obey(report, null, 1, 0)).isTrue();
         assertThat(guard.areEpochsRefuted()).isTrue();
+    }
+
+    /// The leader's second epoch begins inside a batch of this replica.
+    @Test
+    void fetchesTheWholeBatchAgainInWhichTheLogsDiverge() {
+        log().truncateTo(0);
+        var _ = log().appendAsLeader(TestLogs.batch("a", "lost"), 0, AppendOrigin.CLIENT);
+
+        failOver(LeaderRecoveryState.RECOVERED);
+
+        assertThat(log().sizeBytes()).isEqualTo(cluster.replica(2, 0).log().sizeBytes());
     }
 
     /// The damage covers offset 0, and thereby hides where offset 1 begins.
