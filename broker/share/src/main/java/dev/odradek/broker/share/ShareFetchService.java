@@ -196,6 +196,7 @@ public final class ShareFetchService {
         // Read from another thread only after the event loop has shut down.
         private volatile @Nullable Map<PartitionId, PartitionData> found;
         private @Nullable Runnable cancelFetch;
+        private final Runnable releaseOnClose = this::releaseRecords;
 
         PendingResponse(
                 RequestContext client,
@@ -273,6 +274,7 @@ public final class ShareFetchService {
             if (unsent == null) {
                 return;
             }
+            found = new LinkedHashMap<>();
             for (PartitionData each : unsent.values()) {
                 if (each.records() instanceof ReleasableRecords records) {
                     records.release();
@@ -282,6 +284,9 @@ public final class ShareFetchService {
 
         private void onAcknowledged(List<Result> results) {
             acknowledged = results;
+            if (found != null) {
+                client.connection().removeCloseListener(releaseOnClose);
+            }
             maybeRespond();
         }
 
@@ -301,6 +306,10 @@ public final class ShareFetchService {
             found = partitions;
             if (cancelFetch != null) {
                 client.connection().removeCloseListener(cancelFetch);
+            }
+            if (acknowledged == null) {
+                // The acknowledgements may never complete if the broker shuts down.
+                client.connection().whenClosed(releaseOnClose);
             }
             maybeRespond();
         }

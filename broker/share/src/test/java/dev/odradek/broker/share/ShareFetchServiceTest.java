@@ -786,6 +786,24 @@ class ShareFetchServiceTest {
     }
 
     @Test
+    void disconnectDropsRecordsThatWaitForAcknowledgements() {
+        append(batch("a"));
+        ShareMember member = member("m1");
+        complete(member.fetch(fetchRequest(10, 500)));
+        append(batch("b"));
+        holdsResponses = true;
+        var fetch = member.fetch(fetchRequest(10, 500), ShareMember.batch(0, 0, ACCEPT));
+        tasks.runDue();
+
+        member.disconnect();
+        holdsResponses = false;
+        held.remove().run();
+        tasks.runDue();
+
+        assertThat(acquired(fetch.response())).isEmpty();
+    }
+
+    @Test
     void acceptsAcknowledgementsPiggybackedOnFetch() {
         append(batch("a", "b"));
         ShareMember member = member("m1");
