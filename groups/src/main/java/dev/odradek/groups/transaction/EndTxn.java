@@ -110,7 +110,12 @@ final class EndTxn {
             // The coordinator aborted the transaction, for example after a timeout. Clients recover
             // from PRODUCER_FENCED, but not from INVALID_TXN_STATE (KAFKA-20785).
             result.fail(future, ErrorCode.PRODUCER_FENCED);
-        } else if (isRetry || (request.committed() && known.state() != TransactionState.ONGOING)) {
+        } else if (isRetry) {
+            result.fail(future, ErrorCode.INVALID_TXN_STATE);
+        } else if (request.committed() && known.state() != TransactionState.ONGOING) {
+            // The leaders of its partitions begin a transaction, and may have found a newer
+            // coordinator than the producer knows. The error would be fatal to the producer.
+            transactions.confirm(request.transactionalId(), known, result);
             result.fail(future, ErrorCode.INVALID_TXN_STATE);
         } else if (known.isEpochExhausted() && freshProducerId == NO_PRODUCER_ID) {
             cluster.nextProducerId((producerId, error) ->

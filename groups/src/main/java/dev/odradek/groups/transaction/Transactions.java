@@ -49,6 +49,12 @@ final class Transactions {
         result.appendWithoutReplay(changed.toRecord(transactionalId, cluster.transactionVersion()));
     }
 
+    /// Writes the unchanged state again, so that the operation's responses are sent only if this
+    /// broker is still the coordinator.
+    void confirm(String transactionalId, TransactionMetadata known, CoordinatorResult result) {
+        result.appendWithoutReplay(known.toRecord(transactionalId, cluster.transactionVersion()));
+    }
+
     private void checkTransition(String transactionalId, TransactionMetadata changed) {
         TransactionMetadata before = ids.get(transactionalId);
         Invariant.check(

@@ -351,6 +351,20 @@ class TransactionCoordinatorShardTest {
         assertThat(scenario.state()).isEqualTo("CompleteCommit");
     }
 
+    /// A deposed coordinator cannot commit, and has missed the start of the transaction.
+    @Test
+    void rejectsCommitWithoutTransactionOnlyAfterAWriteIsCommitted() {
+        Producer producer = scenario.init();
+        scenario.setAutoCommit(false);
+
+        var end = scenario.sendEnd(5, producer, true);
+        assertThat(end.isDone()).isFalse();
+        scenario.setAutoCommit(true);
+
+        assertThat(end.get().errorCode()).isEqualTo(ErrorCode.INVALID_TXN_STATE.code());
+        assertThat(scenario.state()).isEqualTo("Empty");
+    }
+
     @Test
     void endTxnBeforeVersion5DoesNotBumpEpoch() {
         Producer producer = old.init();
