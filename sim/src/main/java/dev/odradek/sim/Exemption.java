@@ -267,8 +267,8 @@ public enum Exemption {
 
     LOG_START_KNOWN_ONLY_LOCALLY(
             "CommittedRecordsReadable",
-            "lost checkpoints of a follower that has expired records which its leader keeps; such runs keep their checkpoints",
-            "Nothing else records the expiry, so the follower reports a gap instead of assuming a deletion"),
+            "lost checkpoints of a follower that has expired records which its leader keeps, or of an only replica that has expired records and has no copies; such runs keep their checkpoints",
+            "Nothing else records the expiry, so the replica reports a gap instead of assuming a deletion"),
     CLOCK_SET_BACK(
             "TieringCatchesUp",
             "Local retention of a replica whose oldest segment was written later than its broker's clock now shows",
@@ -279,6 +279,10 @@ public enum Exemption {
             "A broker closes while the store hangs",
             "It does not wait for the downloads that hold the buffers"),
 
+    CUT_BEFORE_DAMAGE(
+            "HighWatermarkMonotone",
+            "A replica outside the ISR whose high watermark falls to the start of its damage",
+            "The damage hides where its log diverges, so it fetches those records again"),
     MINIMUM_ISR_BEFORE_IMAGE(
             "CommittedOnAllInSync",
             "The ELR, while the leader has a lower minimum ISR than any published image",
@@ -292,9 +296,9 @@ public enum Exemption {
             "The epochs of remote records, on a broker whose epoch files were deleted",
             "Only local batches can restore them at startup"),
     LEADER_HAS_WRONG_EPOCH(
-            "NoTruncationSeen",
-            "A consumer's last record has a later epoch in a damaged leader-epoch-checkpoint",
-            "No checksum covers that file, and only followers compare batches with the leader"),
+            "NoTruncationSeen, HighWatermarkMonotone, NoNeedlessTruncation",
+            "A record of a consumer, or of a replica outside the ISR, has a later epoch in a damaged leader-epoch-checkpoint",
+            "No checksum covers that file. Only followers compare batches with the leader, and not after an unclean election"),
 
     INTERRUPTED_REMOTE_START(
             "CommittedEpochsAgree",

@@ -7,7 +7,11 @@ import static dev.odradek.broker.config.table.NodeSettings.BROKER_SESSION_TIMEOU
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.GroupSettings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -101,6 +105,8 @@ record SettingRestriction(
                             "message\\.max\\.bytes|max\\.decompressed\\.message\\.bytes",
                             1_000,
                             "the clients' batches must fit"),
+                    atLeast("message\\.max\\.bytes", 10_000, "a group's assignment must fit")
+                            .onlyWith(Trait.GROUPS, Trait.SHARE_GROUPS),
                     leaveOut(
                             "internal\\.metadata\\.log\\.segment\\.bytes",
                             "bypasses a minimum that every batch needs"),
@@ -151,6 +157,10 @@ record SettingRestriction(
                                     2L * config.get(BROKER_HEARTBEAT_INTERVAL_MS)
                                             <= config.get(BROKER_SESSION_TIMEOUT_MS),
                             "a broker would be fenced between two heartbeats"),
+                    require(
+                            "group\\.\\w+\\.(heartbeat|session)\\..*",
+                            SettingRestriction::haveTwoHeartbeatsPerSession,
+                            "a member would expire between two heartbeats"),
                     require(
                             "log\\.cleaner\\.(min|max)\\.compaction\\.lag\\.ms",
                             config ->
@@ -224,6 +234,19 @@ record SettingRestriction(
                         config.get(setting) instanceof Number value
                                 && isAllowed.test(value.longValue()),
                 reason);
+    }
+
+    private static boolean haveTwoHeartbeatsPerSession(BrokerConfig config) {
+        return Map.of(
+                        GroupSettings.GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS,
+                                GroupSettings.GROUP_CONSUMER_SESSION_TIMEOUT_MS,
+                        ShareGroupSettings.GROUP_SHARE_HEARTBEAT_INTERVAL_MS,
+                                ShareGroupSettings.GROUP_SHARE_SESSION_TIMEOUT_MS,
+                        StreamsGroupSettings.GROUP_STREAMS_HEARTBEAT_INTERVAL_MS,
+                                StreamsGroupSettings.GROUP_STREAMS_SESSION_TIMEOUT_MS)
+                .entrySet()
+                .stream()
+                .allMatch(each -> 2L * config.get(each.getKey()) <= config.get(each.getValue()));
     }
 
     private static SettingRestriction require(

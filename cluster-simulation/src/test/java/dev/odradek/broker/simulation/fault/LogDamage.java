@@ -298,6 +298,11 @@ public final class LogDamage {
 
     /// See [OutdatedEpochFile#restore].
     private boolean restoreEpochFile(Disk disk, Target target, long draw) throws IOException {
+        // Without a manifest, a clean start takes a single contradicting batch for damage.
+        if (disk.exists(target.logDir().resolve(CLEAN_SHUTDOWN))
+                && !disk.exists(target.logDir().resolve(WrongEpochStart.MANIFEST))) {
+            return false;
+        }
         boolean isRestored = OutdatedEpochFile.restore(disk, target.directory, draw);
         if (isRestored) {
             note(RecoveryEvent.AUXILIARY_FILE_DAMAGED, target, "outdated leader epochs");

@@ -26,7 +26,7 @@ import java.util.List;
 /// The file is still right for the latest batches. Startup therefore misses the damage if the
 /// manifest of the clean shutdown is lost too, as after a copy or use by Kafka.
 public final class WrongEpochStart implements Workload {
-    private static final String MANIFEST = ".odradek-manifest";
+    static final String MANIFEST = ".odradek-manifest";
 
     private final SimCluster cluster;
     private final Topics topics;

@@ -79,6 +79,8 @@ public final class ReplicaTail {
                                 known.exposure.isImpairedBefore(node.id, newEnd + 1))
                         || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
                                 known.mayRestartCopy(node.id, current))
+                        || Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
+                                known.exposure.hasWrongEpoch(newEnd))
                         || Exemption.REPLICA_CREATED_AGAIN.appliesIf(isAnotherCopy(current)),
                 NO_NEEDLESS_TRUNCATION,
                 "%s has cut %s from offset %d to %d with %s, under the leaders %s",

@@ -274,13 +274,7 @@ public final class ReplicationLedger {
             ClusterNode node, Partition partition, ReplicaObservation seen, long highWatermark) {
         PartitionDurability known = seen.known;
         PartitionLog log = partition.log();
-        if (highWatermark < seen.peak
-                && (Exemption.PERMITTED_LOSS.appliesIf(
-                                known.isLostRecord(
-                                        seen.peak - 1,
-                                        seen.epochsAtPeak.epochForOffset(seen.peak - 1)))
-                        || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
-                                known.mayRestartCopy(node.id, log)))) {
+        if (highWatermark < seen.peak && mayHaveFallen(node, partition, seen)) {
             seen.peak = highWatermark;
         }
         check(
@@ -335,6 +329,23 @@ public final class ReplicationLedger {
                                                 : "it was committed in epoch " + expected));
             }
         }
+    }
+
+    /// Whether the replica's high watermark has a permitted reason to be below its peak.
+    private static boolean mayHaveFallen(
+            ClusterNode node, Partition partition, ReplicaObservation seen) {
+        PartitionDurability known = seen.known;
+        long highWatermark = partition.log().highWatermark();
+        boolean isOutOfSync = !partition.mayBeInSync();
+        return Exemption.PERMITTED_LOSS.appliesIf(
+                        known.isLostRecord(
+                                seen.peak - 1, seen.epochsAtPeak.epochForOffset(seen.peak - 1)))
+                || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
+                        known.mayRestartCopy(node.id, partition.log()))
+                || Exemption.CUT_BEFORE_DAMAGE.appliesIf(
+                        isOutOfSync && known.exposure.isImpairedBefore(node.id, highWatermark + 1))
+                || Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
+                        isOutOfSync && known.exposure.hasWrongEpoch(highWatermark));
     }
 
     private static boolean isDeletedWithoutEpoch(

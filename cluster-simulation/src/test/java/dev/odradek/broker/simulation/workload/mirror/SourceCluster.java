@@ -34,6 +34,9 @@ final class SourceCluster {
     private static final long SHORT_TOMBSTONE_MS = 4_000;
     private static final long DEFAULT_TOMBSTONE_MS = 86_400_000;
 
+    /// How long a recreated topic without an ID stays empty. `mirroring.md` states this limit.
+    private static final long REFILL_MS = 1_100;
+
     record Topic(
             String name, Uuid id, boolean isCompacted, long tombstoneMs, List<SourceLog> logs) {}
 
@@ -59,6 +62,7 @@ final class SourceCluster {
     private boolean hasCauseToHalt;
     private boolean isFrozen;
     private long timestampMs;
+    private long refillAtMs = Long.MIN_VALUE;
 
     SourceCluster(SimCluster target) {
         this.target = target;
@@ -169,7 +173,8 @@ final class SourceCluster {
     }
 
     private void write(SourceLog log) {
-        if (idle.contains(log.name)) {
+        if (idle.contains(log.name)
+                || (log.name.topic().equals(FRAGILE) && target.clock.monotonicMs() < refillAtMs)) {
             return;
         }
         if (random.nextInt(30) == 0) {
@@ -226,6 +231,16 @@ final class SourceCluster {
                 onChanged("deleted", log);
                 topic.logs.forEach(each -> offsets.remove(each.name));
                 create(topic.name, topic.isCompacted);
+                if (isOld) {
+                    refillAtMs = target.clock.monotonicMs() + REFILL_MS;
+                    target.operator.schedule(
+                            REFILL_MS,
+                            () -> {
+                                if (!isFrozen) {
+                                    grow(log.name);
+                                }
+                            });
+                }
             }
             case 1, 2 -> {
                 write(log);
@@ -238,9 +253,13 @@ final class SourceCluster {
                 onChanged("unclean election", log);
             }
         }
-        // A log that has grown again hides the loss from a copier that compares only offsets.
+        grow(log.name);
+    }
+
+    /// A log that has grown again hides a loss from a copier that compares only offsets.
+    private void grow(TopicPartition name) {
         for (int i = random.nextInt(8); i > 0; i--) {
-            if (log(topic.name, log.name.partition()) instanceof SourceLog current) {
+            if (log(name.topic(), name.partition()) instanceof SourceLog current) {
                 write(current);
             }
         }

@@ -18,6 +18,7 @@ import dev.odradek.broker.simulation.node.StoredSegments;
 import dev.odradek.broker.simulation.workload.slow.LatencyProbe;
 import dev.odradek.broker.simulation.workload.slow.PartitionHealth;
 import dev.odradek.broker.simulation.workload.tier.TierLedger.Replica;
+import dev.odradek.log.remote.SegmentState;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.sim.Exemption;
@@ -222,7 +223,9 @@ public final class TierWorkload implements Workload {
         if (Exemption.LOG_START_KNOWN_ONLY_LOCALLY.appliesIf(
                 replicas.stream()
                         .anyMatch(each ->
-                                each.node().equals(node) && ledger.startsAfterLeader(each)))) {
+                                each.node().equals(node)
+                                        && (ledger.startsAfterLeader(each)
+                                                || isOnlyRecordOfStart(each))))) {
             return;
         }
         node.stop();
@@ -243,6 +246,20 @@ public final class TierWorkload implements Workload {
                     cluster.fleet.checkRecovered();
                     healed.check();
                 });
+    }
+
+    /// Whether an only replica starts after records that expired before they were copied.
+    private boolean isOnlyRecordOfStart(Replica replica) {
+        return replica.log().logStartOffset() > 0
+                && ledger.replicas().stream()
+                                .filter(each -> each.partition().equals(replica.partition()))
+                                .count()
+                        == 1
+                && new CatalogReplay(cluster.state)
+                        .segments().stream()
+                                .noneMatch(each ->
+                                        each.partition().equals(replica.partition().id)
+                                                && each.state() == SegmentState.COPY_FINISHED);
     }
 
     private void readEverything() {
