@@ -112,7 +112,7 @@ final class LogCheckpoints {
                 && isAtMost(start, log.logStartOffset())
                 && isAtMost(
                         directory.entry(OffsetCheckpoint.RECOVERY_POINT, partition),
-                        log.checkpointOffset())
+                        log.recoveryPoint())
                 && isAtMost(
                         directory.entry(OffsetCheckpoint.HIGH_WATERMARK, partition),
                         log.highWatermark());

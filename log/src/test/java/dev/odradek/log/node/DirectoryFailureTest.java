@@ -353,6 +353,14 @@ final class DirectoryFailureTest {
     }
 
     @Test
+    void fullDirectoryStartsOnlineIfItsRecoveryPointIsTheLogEnd() throws IOException {
+        crashWithUnwritableCheckpoint(OffsetCheckpoint.RECOVERY_POINT, 1, DiskError.NO_SPACE, A, B);
+
+        assertThat(open().all()).hasSize(2);
+        assertThat(failures).isEmpty();
+    }
+
+    @Test
     void startupFailsIfNoDirectoryCanLowerItsCheckpoint() throws IOException {
         crashWithUnwritableCheckpoint(OffsetCheckpoint.HIGH_WATERMARK, 5, DiskError.NO_SPACE, A, B);
 
