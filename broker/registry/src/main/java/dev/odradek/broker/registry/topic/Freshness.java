@@ -16,12 +16,12 @@ final class Freshness {
     private final NodeContext node;
     private final TaskQueue queue;
     private final PauseDetector pauses = new PauseDetector();
-    private final MetadataLag lag;
+    private final UnappliedMetadata lag;
 
     Freshness(NodeContext node, TaskQueue queue) {
         this.node = node;
         this.queue = queue;
-        this.lag = new MetadataLag(() -> node.metadata().quorum().catchUpOffset());
+        this.lag = new UnappliedMetadata(() -> node.metadata().quorum().catchUpOffset());
         queue.execute(this::tick);
     }
 

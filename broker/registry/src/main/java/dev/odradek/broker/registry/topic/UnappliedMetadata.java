@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 /// Tells whether the registry has yet to apply metadata that is known to be committed. A broker
 /// that catches up passes through outdated states, in which it may even lead an empty topic.
 @OwnedBy("the registry's queue")
-final class MetadataLag {
+final class UnappliedMetadata {
     private static final long NONE = -1;
 
     private final LongSupplier committedUntil;
@@ -15,7 +15,7 @@ final class MetadataLag {
     private long awaitedUntil = NONE;
 
     /// @param committedUntil returns the offset after the last record that the quorum has committed
-    MetadataLag(LongSupplier committedUntil) {
+    UnappliedMetadata(LongSupplier committedUntil) {
         this.committedUntil = committedUntil;
     }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class MetadataLagTest {
+class UnappliedMetadataTest {
     private long committedUntil = 10;
-    private final MetadataLag lag = new MetadataLag(() -> committedUntil);
+    private final UnappliedMetadata lag = new UnappliedMetadata(() -> committedUntil);
 
     @Test
     void isBehindUntilTheLastCommittedRecordIsApplied() {
