@@ -283,6 +283,10 @@ public enum Exemption {
             "HighWatermarkMonotone",
             "A replica outside the ISR whose high watermark falls to the start of its damage",
             "The damage hides where its log diverges, so it fetches those records again"),
+    VERIFICATION_ENDED_BY_ABORT(
+            "NoNeedlessAbort",
+            "One INVALID_TXN_STATE from each partition, for a producer ID whose coordinator has lost records",
+            "As in Kafka, the abort of its hanging transaction ends the verification of the next one"),
     MINIMUM_ISR_BEFORE_IMAGE(
             "CommittedOnAllInSync",
             "The ELR, while the leader has a lower minimum ISR than any published image",

@@ -161,7 +161,7 @@ public final class Strikes implements Workload {
             } else {
                 cluster.operator.schedule(delayMs, () -> inject(kind, node));
             }
-            long endsInMs = delayMs + drawSmall(DOWN_IN_RECOVERY_MS_MAX);
+            long endsInMs = (long) delayMs + drawSmall(DOWN_IN_RECOVERY_MS_MAX);
             healedAgainMs = Math.max(healedAgainMs, cluster.clock.monotonicMs() + endsInMs);
             cluster.operator.schedule(endsInMs, cluster::heal);
         }

@@ -6,7 +6,10 @@ import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that every abort has a cause outside the cluster. An abort shows as a record that a
@@ -30,6 +33,8 @@ public final class AbortCauses {
     private final ProducerEpochs epochs;
     private final List<Request> requests = new ArrayList<>();
     private final List<Abort> aborts = new ArrayList<>();
+    // The producer IDs and partitions whose one late marker has already explained an error.
+    private final Set<Map.Entry<Long, TopicPartition>> disturbed = new HashSet<>();
 
     /// One attempt at a request to a transaction coordinator.
     public final class Request {
@@ -96,7 +101,14 @@ public final class AbortCauses {
     /// @param transaction null for an error of InitProducerId
     public void failed(
             TransactionOwner owner, @Nullable Transaction transaction, ErrorCode error, Object of) {
-        add(owner, transaction, of + " returned " + error, false);
+        boolean mayFollowLateMarker =
+                error == ErrorCode.INVALID_TXN_STATE
+                        && of instanceof TopicPartition partition
+                        && epochs.hasSeenLoss(owner)
+                        && disturbed.add(Map.entry(owner.producerId(), partition));
+        if (!Exemption.VERIFICATION_ENDED_BY_ABORT.appliesIf(mayFollowLateMarker)) {
+            add(owner, transaction, of + " returned " + error, false);
+        }
     }
 
     /// Records that a `read_committed` consumer has skipped a record.

@@ -103,6 +103,11 @@ public final class ProducerEpochs {
         return log.equals(facts.logOf(InternalTopics.TRANSACTION_STATE, transactionalId));
     }
 
+    /// Whether the coordinator's log has lost records while it had the owner's producer ID.
+    boolean hasSeenLoss(TransactionOwner owner) {
+        return reusedUntil.containsKey(owner.producerId());
+    }
+
     /// Whether partitions may have this epoch or a later one from before a loss in the
     /// coordinator's log.
     public boolean mayBeReused(TransactionOwner owner) {
