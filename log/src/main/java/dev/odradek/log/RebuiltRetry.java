@@ -17,7 +17,8 @@ import java.util.Objects;
 /// Recognizes the retry of a batch whose client has set the timestamps again, as Sarama does after
 /// a connection error. Only its records tell it from the first batch of a later producer.
 final class RebuiltRetry {
-    private static final long DECOMPRESSED_BYTES_MAX = Integer.MAX_VALUE;
+    /// Bounds the time for which the comparison holds the log's lock. A larger retry is rejected.
+    private static final long DECOMPRESSED_BYTES_MAX = 16 * 1024 * 1024;
 
     private RebuiltRetry() {}
 
