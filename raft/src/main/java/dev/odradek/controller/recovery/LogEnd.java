@@ -1,6 +1,8 @@
 package dev.odradek.controller.recovery;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The end of one replica's log while its partition has no leader.
 ///
@@ -22,10 +24,42 @@ public record LogEnd(
         return byOffset ? endOffset > other.endOffset : lastEpoch() > other.lastEpoch();
     }
 
-    /// Whether this log has uncommitted records of a later epoch where `other` has different ones.
-    /// A leader can commit records of an earlier epoch without writing any, so a later epoch does
-    /// not prove that they were abandoned (figure 8 of the Raft paper).
+    /// Whether this log has uncommitted records where `other` has different ones. A leader can
+    /// commit records of an earlier epoch without writing any, so a later epoch does not prove that
+    /// they were abandoned (figure 8 of the Raft paper).
     boolean wouldOverwrite(LogEnd other) {
+        return divergesUncommitted(other) || beginsLaterEpochWithin(other);
+    }
+
+    private boolean divergesUncommitted(LogEnd other) {
+        long commonEnd = Math.min(endOffset, other.endOffset);
+        return Stream.concat(epochs.stream(), other.epochs.stream())
+                .map(Epoch::startOffset)
+                .filter(offset -> offset < commonEnd)
+                .sorted(Comparator.reverseOrder())
+                .takeWhile(offset -> differsAt(offset, other))
+                .min(Comparator.naturalOrder())
+                .filter(divergence -> divergence >= highWatermark)
+                .isPresent();
+    }
+
+    private boolean differsAt(long offset, LogEnd other) {
+        int own = epochAt(offset);
+        int others = other.epochAt(offset);
+        return own >= 0 && others >= 0 && own != others;
+    }
+
+    /// Returns -1 for an offset before the reported epochs.
+    private int epochAt(long offset) {
+        return epochs.stream()
+                .filter(each -> each.startOffset() <= offset)
+                .mapToInt(Epoch::epoch)
+                .max()
+                .orElse(-1);
+    }
+
+    /// Also decides if the earlier epochs differ only because one log was copied after compaction.
+    private boolean beginsLaterEpochWithin(LogEnd other) {
         return !other.epochs.isEmpty()
                 && epochs.stream()
                         .filter(each -> each.epoch() > other.lastEpoch())

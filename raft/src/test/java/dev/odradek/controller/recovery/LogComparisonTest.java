@@ -91,6 +91,17 @@ class LogComparisonTest {
         assertThat(winner(at(2), withLaterEpoch(6, 20, 6), at(9))).isEqualTo(3);
     }
 
+    /// The witness has led again in epoch 6, and has committed its records of epoch 3.
+    @Test
+    void laterEpochAfterDivergentRecordsDoesNotReplaceThoseOfAWitness() {
+        var witness = new LogEnd(9, 9, List.of(new Epoch(1, 0), new Epoch(3, 6)), false);
+        var other = List.of(new Epoch(1, 0), new Epoch(5, 12));
+
+        assertThat(winner(witness, new LogEnd(13, 6, other, false), at(2))).isEqualTo(1);
+        assertThat(winner(witness, new LogEnd(13, 7, other, false), at(2))).isEqualTo(2);
+        assertThat(winner(at(9), new LogEnd(13, 6, other, false), at(2))).isEqualTo(2);
+    }
+
     @Test
     void waitsWithoutLimitForAReplicaThatMayBeAWitness() {
         live.remove(3);
