@@ -139,6 +139,7 @@ public final class AddPartitionsToTxn {
         } else if (known.producerId() != requested.producerId()) {
             result.fail(future, known.errorForOtherId(requested.producerId()));
         } else if (known.producerEpoch() != requested.producerEpoch()) {
+            confirmIfBehind(requested.transactionalId(), known, requested.producerEpoch(), result);
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else {
             boolean isOpen = known.state() == TransactionState.ONGOING;
@@ -157,6 +158,17 @@ public final class AddPartitionsToTxn {
         }
     }
 
+    /// A newer coordinator may have assigned the epoch.
+    private void confirmIfBehind(
+            String transactionalId,
+            TransactionMetadata known,
+            short epoch,
+            CoordinatorResult result) {
+        if (known.producerEpoch() < epoch) {
+            transactions.confirm(transactionalId, known, result);
+        }
+    }
+
     private void verify(
             AddPartitionsToTxnRequest request,
             AddPartitionsToTxnTransaction requested,
@@ -169,10 +181,14 @@ public final class AddPartitionsToTxn {
         } else if (known.producerId() != requested.producerId()) {
             result.fail(future, known.errorForOtherId(requested.producerId()));
         } else if (known.producerEpoch() != requested.producerEpoch()) {
+            confirmIfBehind(requested.transactionalId(), known, requested.producerEpoch(), result);
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (known.state().isPrepared()) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
         } else {
+            if (!known.partitions().containsAll(partitions(requested.topics()))) {
+                transactions.confirm(requested.transactionalId(), known, result);
+            }
             ErrorCode missing =
                     apiVersion >= ABORTABLE_SINCE
                             ? ErrorCode.TRANSACTION_ABORTABLE

@@ -50,7 +50,8 @@ final class Transactions {
     }
 
     /// Writes the unchanged state again, so that the operation's responses are sent only if this
-    /// broker is still the coordinator.
+    /// broker is still the coordinator. Producers and partition leaders learn of a new one at
+    /// different times, so a rejection could otherwise rest on an outdated state.
     void confirm(String transactionalId, TransactionMetadata known, CoordinatorResult result) {
         result.appendWithoutReplay(known.toRecord(transactionalId, cluster.transactionVersion()));
     }

@@ -365,6 +365,21 @@ class TransactionCoordinatorShardTest {
         assertThat(scenario.state()).isEqualTo("Empty");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void failsVerificationOfNewerStateOnlyAfterAWriteIsCommitted(int laterEpochs) {
+        Producer producer = old.init();
+        old.setAutoCommit(false);
+
+        var verification =
+                old.sendVerification(
+                        5, new Producer(producer.id(), producer.epoch() + laterEpochs), P);
+        assertThat(verification.isDone()).isFalse();
+        old.setAutoCommit(true);
+
+        assertThat(added(verification)).isNotEqualTo(ErrorCode.NONE);
+    }
+
     @Test
     void endTxnBeforeVersion5DoesNotBumpEpoch() {
         Producer producer = old.init();
