@@ -134,6 +134,13 @@ public final class PartitionReader {
         }
         var data = responded.response().responses().getFirst().partitions().getFirst();
         ErrorCode error = ErrorCode.of(data.errorCode());
+        if (Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
+                data.divergingEpoch().epoch() >= 0
+                        && missing.hasWrongEpoch(partition, position - 1))) {
+            lastEpoch = -1;
+            readLater();
+            return;
+        }
         if ((error == ErrorCode.OFFSET_OUT_OF_RANGE || data.divergingEpoch().epoch() >= 0)
                 && mayBeOutsideLog()) {
             long leaderStart =
@@ -154,13 +161,6 @@ public final class PartitionReader {
                     error,
                     position);
             client.refresh();
-            readLater();
-            return;
-        }
-        if (Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
-                data.divergingEpoch().epoch() >= 0
-                        && missing.hasWrongEpoch(partition, position - 1))) {
-            lastEpoch = -1;
             readLater();
             return;
         }

@@ -151,6 +151,11 @@ record SettingRestriction(
                                     3_000,
                                     "an abandoned copy is deleted after ten intervals")
                             .onlyWith(Trait.TIERING),
+                    atMost(
+                                    "replica\\.fetch\\.min\\.bytes",
+                                    1,
+                                    "each write would outlast the timeout")
+                            .onlyWith(Trait.SHORT_CATALOG_TIMEOUT),
                     require(
                             "broker\\.(heartbeat|session)\\..*",
                             config ->
