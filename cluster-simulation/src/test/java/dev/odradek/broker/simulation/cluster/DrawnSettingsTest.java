@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.odradek.broker.config.setting.Setting;
-import dev.odradek.broker.simulation.ClusterRun;
 import dev.odradek.broker.simulation.node.ClusterSetup;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +77,8 @@ class DrawnSettingsTest {
     }
 
     private static Scenario scenarioOf(long seed) {
-        return ClusterRun.scenarioOf(Preset.ALL, seed, Recipe.MAX_BROKERS);
+        var recipe = new Recipe(Preset.ALL, seed);
+        return Scenario.draw(recipe, recipe.newIngredients());
     }
 
     private static ClusterSetup setupOf(Scenario scenario) {
