@@ -120,6 +120,8 @@ record SettingRestriction(
                             200,
                             "a download must end before its snapshot is deleted"),
                     atLeast("offset\\.metadata\\.max\\.bytes", 0, "a commit must fit"),
+                    atLeast("offset\\.metadata\\.max\\.bytes", 100, "a copied commit must fit")
+                            .onlyWith(Trait.MIRROR),
                     atLeast("group\\.(\\w+\\.)?max\\.size", 16, "all members must fit"),
                     atLeast("transaction\\.max\\.timeout\\.ms", 10_000, "producers request this"),
                     between(".*\\.compression\\.codec", 0, 4, "there are no other codecs"),

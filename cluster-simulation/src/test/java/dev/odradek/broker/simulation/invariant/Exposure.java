@@ -6,10 +6,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 
 /// The last row of the table in `docs/operating/durability.md` for one partition: the committed
 /// records that an election may lose, given the faults and settings so far.
 public final class Exposure {
+    // More than any batch of a simulated client spans.
+    private static final int BATCH_OFFSETS_MAX = 16;
+
     static final long NOTHING = Long.MAX_VALUE;
 
     // For each replica that counts as having lost power, the first offset that its disk lacks.
@@ -46,6 +50,13 @@ public final class Exposure {
     /// Notes that a replica's leader epoch checkpoint gives these offsets a later epoch.
     public void onWrongEpoch(long fromOffset, long untilOffset) {
         wrongEpochs = wrongEpochs.or(offset -> fromOffset <= offset && offset < untilOffset);
+    }
+
+    /// A truncation at a wrong epoch start also removes the batch that spans it.
+    boolean hasWrongEpochIn(long fromOffset, long untilOffset) {
+        return LongStream.range(fromOffset, untilOffset)
+                .limit(BATCH_OFFSETS_MAX)
+                .anyMatch(wrongEpochs);
     }
 
     boolean hasWrongEpoch(long offset) {

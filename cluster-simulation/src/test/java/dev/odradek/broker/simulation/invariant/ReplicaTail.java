@@ -80,7 +80,7 @@ public final class ReplicaTail {
                         || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
                                 known.mayRestartCopy(node.id, current))
                         || Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
-                                known.exposure.hasWrongEpoch(newEnd))
+                                known.exposure.hasWrongEpochIn(newEnd, end))
                         || Exemption.REPLICA_CREATED_AGAIN.appliesIf(isAnotherCopy(current)),
                 NO_NEEDLESS_TRUNCATION,
                 "%s has cut %s from offset %d to %d with %s, under the leaders %s",

@@ -345,7 +345,7 @@ public final class ReplicationLedger {
                 || Exemption.CUT_BEFORE_DAMAGE.appliesIf(
                         isOutOfSync && known.exposure.isImpairedBefore(node.id, highWatermark + 1))
                 || Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
-                        isOutOfSync && known.exposure.hasWrongEpoch(highWatermark));
+                        isOutOfSync && known.exposure.hasWrongEpochIn(highWatermark, seen.peak));
     }
 
     private static boolean isDeletedWithoutEpoch(
