@@ -364,6 +364,10 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     /// Replaces a checkpoint file if anything in it has changed.
     synchronized void write(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets)
             throws IOException {
+        if (health().failure() != null) {
+            // Its logs may have gone offline while the caller waited, so `offsets` may lack them.
+            return;
+        }
         if (!files.journal(checkpoint).inDoubt().isEmpty()
                 || !offsets.equals(written.get(checkpoint))) {
             files.write(checkpoint, offsets);

@@ -145,6 +145,19 @@ final class DirectoryFailureTest {
                 .satisfies(view -> assertThat(view.failure()).contains("Input/output error"));
     }
 
+    /// A writer that has waited for another one finds no logs in the failed directory.
+    @Test
+    void failedDirectoryKeepsItsCheckpoints() throws IOException {
+        LogDirectory directory = open().online().getFirst();
+        directory.write(OffsetCheckpoint.LOG_START, Map.of(partition(0), 5L));
+        directory.health().failed("a flush failed");
+
+        directory.write(OffsetCheckpoint.LOG_START, Map.of());
+
+        assertThat(OffsetCheckpoint.LOG_START.read(disk.mount(), directory.path()))
+                .containsEntry(partition(0), 5L);
+    }
+
     @Test
     void placesNewLogAgainIfItsDirectoryFails() {
         LogDirectories directories = open();
