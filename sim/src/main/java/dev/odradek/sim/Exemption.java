@@ -301,7 +301,7 @@ public enum Exemption {
             "Only local batches can restore them at startup"),
     LEADER_HAS_WRONG_EPOCH(
             "NoTruncationSeen, HighWatermarkMonotone, NoNeedlessTruncation",
-            "A record of a consumer, or of a replica outside the ISR, has a later epoch in a damaged leader-epoch-checkpoint",
+            "A record of a consumer, or of a replica outside the ISR that has seen an unclean election, has a later epoch in a damaged leader-epoch-checkpoint",
             "No checksum covers that file. Only followers compare batches with the leader, and not after an unclean election"),
 
     INTERRUPTED_REMOTE_START(

@@ -126,6 +126,14 @@ public final class PartitionDurability {
                 .getOrDefault(setting, image.configs().value(ConfigResource.ALL_BROKERS, setting));
     }
 
+    /// Whether a replica that has cut these offsets is in the state of
+    /// [Exemption#LEADER_HAS_WRONG_EPOCH]. Any other must compare its records with the leader's.
+    boolean mayObeyWrongEpoch(Partition replica, long fromOffset, long untilOffset) {
+        return !replica.mayBeInSync()
+                && replica.hasSeenUncleanElection()
+                && exposure.hasWrongEpochIn(fromOffset, untilOffset);
+    }
+
     /// Whether a replica has applied a lower minimum ISR than the newest image has.
     boolean isAheadOfImage(PartitionLog replica) {
         return stored(MIN_ISR) instanceof String value

@@ -50,7 +50,7 @@ public final class ReplicaTail {
         PartitionLog current = replica.log();
         int currentEpoch = replica.leadership().epoch();
         if (current.logEndOffset() < end) {
-            checkTruncation(current, currentEpoch);
+            checkTruncation(replica, currentEpoch);
         } else if (current.logEndOffset() > end) {
             known.exposure.onLogEnd(node.id, current.logEndOffset());
         }
@@ -63,7 +63,8 @@ public final class ReplicaTail {
         end = current.logEndOffset();
     }
 
-    private void checkTruncation(PartitionLog current, int currentEpoch) {
+    private void checkTruncation(Partition replica, int currentEpoch) {
+        PartitionLog current = replica.log();
         long newEnd = current.logEndOffset();
         // A truncation takes time, during which the replica can learn of further leaders.
         List<Lineage.Term> leaders =
@@ -80,7 +81,7 @@ public final class ReplicaTail {
                         || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
                                 known.mayRestartCopy(node.id, current))
                         || Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
-                                known.exposure.hasWrongEpochIn(newEnd, end))
+                                known.mayObeyWrongEpoch(replica, newEnd, end))
                         || Exemption.REPLICA_CREATED_AGAIN.appliesIf(isAnotherCopy(current)),
                 NO_NEEDLESS_TRUNCATION,
                 "%s has cut %s from offset %d to %d with %s, under the leaders %s",

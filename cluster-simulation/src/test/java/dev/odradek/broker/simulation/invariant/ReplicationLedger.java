@@ -336,16 +336,16 @@ public final class ReplicationLedger {
             ClusterNode node, Partition partition, ReplicaObservation seen) {
         PartitionDurability known = seen.known;
         long highWatermark = partition.log().highWatermark();
-        boolean isOutOfSync = !partition.mayBeInSync();
         return Exemption.PERMITTED_LOSS.appliesIf(
                         known.isLostRecord(
                                 seen.peak - 1, seen.epochsAtPeak.epochForOffset(seen.peak - 1)))
                 || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
                         known.mayRestartCopy(node.id, partition.log()))
                 || Exemption.CUT_BEFORE_DAMAGE.appliesIf(
-                        isOutOfSync && known.exposure.isImpairedBefore(node.id, highWatermark + 1))
+                        !partition.mayBeInSync()
+                                && known.exposure.isImpairedBefore(node.id, highWatermark + 1))
                 || Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
-                        isOutOfSync && known.exposure.hasWrongEpochIn(highWatermark, seen.peak));
+                        known.mayObeyWrongEpoch(partition, highWatermark, seen.peak));
     }
 
     private static boolean isDeletedWithoutEpoch(
