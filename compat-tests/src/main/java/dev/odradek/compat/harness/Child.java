@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// A child process of a test, with its output redirected to files.
 public final class Child implements AutoCloseable {
@@ -146,8 +147,39 @@ public final class Child implements AutoCloseable {
         return awaitExit(timeout);
     }
 
-    /// Sends a signal, such as `STOP`.
-    public void signal(String name) {
+    /// Sends SIGSTOP, and waits until every thread has stopped. A thread first finishes its system
+    /// call, which may change a file.
+    public void pause() {
+        signal("STOP");
+        Await.until("process " + pid() + " to stop", this::isStopped);
+    }
+
+    /// Sends SIGCONT.
+    public void resume() {
+        signal("CONT");
+    }
+
+    /// Only Linux shows the state of each thread.
+    private boolean isStopped() throws IOException {
+        Path threads = Path.of("/proc", Long.toString(pid()), "task");
+        if (!Files.isDirectory(threads)) {
+            return true;
+        }
+        try (Stream<Path> each = Files.list(threads)) {
+            return each.allMatch(Child::isStoppedThread);
+        }
+    }
+
+    private static boolean isStoppedThread(Path thread) {
+        try {
+            return Files.readAllLines(thread.resolve("status")).contains("State:\tT (stopped)");
+        } catch (IOException _) {
+            // The thread has exited, so the next listing omits it.
+            return false;
+        }
+    }
+
+    private void signal(String name) {
         Ended ended =
                 run(
                         out.resolveSibling("signal"),

@@ -88,12 +88,12 @@ public final class Member {
 
     /// Sends SIGSTOP. The node keeps its connections open but does not respond.
     public void pause() {
-        node.process().signal("STOP");
+        node.process().pause();
     }
 
     /// Sends SIGCONT.
     public void resume() {
-        node.process().signal("CONT");
+        node.process().resume();
     }
 
     @Override

@@ -35,7 +35,7 @@ class RemoteStoreCheckIT {
             assertWarns(
                     check(node, "rsm.config.storage.aws.secret.access.key=hush-hush"),
                     "SignatureDoesNotMatch");
-            store.process().signal("STOP");
+            store.process().pause();
             assertWarns(check(node, "log.retention.ms=1"), "no response within");
         }
     }

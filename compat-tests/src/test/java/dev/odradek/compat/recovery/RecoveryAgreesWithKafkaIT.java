@@ -136,9 +136,9 @@ class RecoveryAgreesWithKafkaIT {
         try (var content = new Content(node.bootstrap(), random)) {
             content.create();
             content.write();
-            node.process().signal("STOP");
+            node.process().pause();
             Mishap.shell(root, "mkdir older; cp -a disks/*/*-[0-9] older");
-            node.process().signal("CONT");
+            node.process().resume();
             content.write();
             content.compact(logDirs);
         }

@@ -52,9 +52,9 @@ final class TieringFaults {
                 store.restart();
             }
             case STORE_FROZEN -> {
-                store.process().signal("STOP");
+                store.process().pause();
                 killDuringOutage(member);
-                store.process().signal("CONT");
+                store.process().resume();
             }
             case REPLICAS_LOST -> {
                 member.kill();
