@@ -86,17 +86,17 @@ public final class AddPartitionsToTxn {
             return;
         }
         AddPartitionsToTxnTransaction requested = request.transactions().getFirst();
+        var addition =
+                new Addition(
+                        requested.transactionalId(),
+                        requested.producerId(),
+                        requested.producerEpoch(),
+                        partitions(requested.topics()),
+                        EPOCH_BUMP_SINCE,
+                        client.isThisBroker() ? brokerWaitMs : NO_WAIT);
         if (requested.verifyOnly()) {
-            verify(request, requested, apiVersion, future, result);
+            verify(request, addition, apiVersion, future, result);
         } else {
-            var addition =
-                    new Addition(
-                            requested.transactionalId(),
-                            requested.producerId(),
-                            requested.producerEpoch(),
-                            partitions(requested.topics()),
-                            EPOCH_BUMP_SINCE,
-                            client.isThisBroker() ? brokerWaitMs : NO_WAIT);
             add(addition, future, response(request, apiVersion, _ -> ErrorCode.NONE), result);
         }
     }
@@ -124,7 +124,7 @@ public final class AddPartitionsToTxn {
             Addition requested, ResponseFuture<R> future, R success, CoordinatorResult result) {
         TransactionMetadata known = transactions.get(requested.transactionalId());
         if (known == null) {
-            result.fail(future, ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+            reject(requested, future, ErrorCode.INVALID_PRODUCER_ID_MAPPING, result);
         } else if (known.state().isPrepared() && requested.waitMs() == NO_WAIT) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
         } else if (known.state().isPrepared()) {
@@ -137,10 +137,9 @@ public final class AddPartitionsToTxn {
                     requested.waitMs(),
                     result);
         } else if (known.producerId() != requested.producerId()) {
-            result.fail(future, known.errorForOtherId(requested.producerId()));
+            reject(requested, future, known.errorForOtherId(requested.producerId()), result);
         } else if (known.producerEpoch() != requested.producerEpoch()) {
-            confirmIfBehind(requested.transactionalId(), known, requested.producerEpoch(), result);
-            result.fail(future, ErrorCode.PRODUCER_FENCED);
+            reject(requested, future, ErrorCode.PRODUCER_FENCED, result);
         } else {
             boolean isOpen = known.state() == TransactionState.ONGOING;
             if (!isOpen || !known.partitions().containsAll(requested.partitions())) {
@@ -158,36 +157,41 @@ public final class AddPartitionsToTxn {
         }
     }
 
-    /// A newer coordinator may have assigned the epoch.
-    private void confirmIfBehind(
-            String transactionalId,
-            TransactionMetadata known,
-            short epoch,
+    private void reject(
+            Addition requested,
+            ResponseFuture<?> future,
+            ErrorCode error,
             CoordinatorResult result) {
-        if (known.producerEpoch() < epoch) {
-            transactions.confirm(transactionalId, known, result);
-        }
+        confirmRejection(requested, result);
+        result.fail(future, error);
+    }
+
+    private void confirmRejection(Addition requested, CoordinatorResult result) {
+        transactions.confirmRejection(
+                requested.transactionalId(),
+                requested.producerId(),
+                requested.producerEpoch(),
+                result);
     }
 
     private void verify(
             AddPartitionsToTxnRequest request,
-            AddPartitionsToTxnTransaction requested,
+            Addition requested,
             int apiVersion,
             ResponseFuture<AddPartitionsToTxnResponse> future,
             CoordinatorResult result) {
         TransactionMetadata known = transactions.get(requested.transactionalId());
         if (known == null) {
-            result.fail(future, ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+            reject(requested, future, ErrorCode.INVALID_PRODUCER_ID_MAPPING, result);
         } else if (known.producerId() != requested.producerId()) {
-            result.fail(future, known.errorForOtherId(requested.producerId()));
+            reject(requested, future, known.errorForOtherId(requested.producerId()), result);
         } else if (known.producerEpoch() != requested.producerEpoch()) {
-            confirmIfBehind(requested.transactionalId(), known, requested.producerEpoch(), result);
-            result.fail(future, ErrorCode.PRODUCER_FENCED);
+            reject(requested, future, ErrorCode.PRODUCER_FENCED, result);
         } else if (known.state().isPrepared()) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
         } else {
-            if (!known.partitions().containsAll(partitions(requested.topics()))) {
-                transactions.confirm(requested.transactionalId(), known, result);
+            if (!known.partitions().containsAll(requested.partitions())) {
+                confirmRejection(requested, result);
             }
             ErrorCode missing =
                     apiVersion >= ABORTABLE_SINCE

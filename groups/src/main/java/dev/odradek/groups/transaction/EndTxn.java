@@ -42,7 +42,7 @@ final class EndTxn {
             CoordinatorResult result) {
         TransactionMetadata known = transactions.get(request.transactionalId());
         if (known == null) {
-            result.fail(future, ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+            reject(request, future, ErrorCode.INVALID_PRODUCER_ID_MAPPING, result);
         } else if (apiVersion < EPOCH_BUMP_SINCE_VERSION) {
             endInSameEpoch(request, known, future, result);
         } else {
@@ -56,9 +56,9 @@ final class EndTxn {
             ResponseFuture<EndTxnResponse> future,
             CoordinatorResult result) {
         if (known.producerId() != request.producerId()) {
-            result.fail(future, known.errorForOtherId(request.producerId()));
+            reject(request, future, known.errorForOtherId(request.producerId()), result);
         } else if (known.producerEpoch() != request.producerEpoch()) {
-            result.fail(future, ErrorCode.PRODUCER_FENCED);
+            reject(request, future, ErrorCode.PRODUCER_FENCED, result);
         } else if (known.state().isPrepared()) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
         } else if (known.state() == TransactionState.ONGOING) {
@@ -70,7 +70,7 @@ final class EndTxn {
         } else if (hasSameOutcome(known, request)) {
             result.complete(future, new EndTxnResponse());
         } else {
-            result.fail(future, ErrorCode.INVALID_TXN_STATE);
+            reject(request, future, ErrorCode.INVALID_TXN_STATE, result);
         }
     }
 
@@ -101,22 +101,19 @@ final class EndTxn {
         boolean isRetry =
                 hasEnded && (wasRotated || known.producerEpoch() == request.producerEpoch() + 1);
         if (known.producerId() != request.producerId() && !wasRotated) {
-            result.fail(future, known.errorForOtherId(request.producerId()));
+            reject(request, future, known.errorForOtherId(request.producerId()), result);
         } else if (known.producerEpoch() != request.producerEpoch() && !isRetry) {
-            result.fail(future, ErrorCode.PRODUCER_FENCED);
+            reject(request, future, ErrorCode.PRODUCER_FENCED, result);
         } else if (isRetry && hasSameOutcome(known, request)) {
             result.complete(future, responseFor(known));
         } else if (isRetry && request.committed()) {
             // The coordinator aborted the transaction, for example after a timeout. Clients recover
             // from PRODUCER_FENCED, but not from INVALID_TXN_STATE (KAFKA-20785).
-            result.fail(future, ErrorCode.PRODUCER_FENCED);
+            reject(request, future, ErrorCode.PRODUCER_FENCED, result);
         } else if (isRetry) {
-            result.fail(future, ErrorCode.INVALID_TXN_STATE);
+            reject(request, future, ErrorCode.INVALID_TXN_STATE, result);
         } else if (request.committed() && known.state() != TransactionState.ONGOING) {
-            // The leaders of its partitions begin a transaction, and may have found a newer
-            // coordinator than the producer knows. The error would be fatal to the producer.
-            transactions.confirm(request.transactionalId(), known, result);
-            result.fail(future, ErrorCode.INVALID_TXN_STATE);
+            reject(request, future, ErrorCode.INVALID_TXN_STATE, result);
         } else if (known.isEpochExhausted() && freshProducerId == NO_PRODUCER_ID) {
             cluster.nextProducerId((producerId, error) ->
                     executor.submit(
@@ -132,6 +129,16 @@ final class EndTxn {
             completer.prepare(request.transactionalId(), prepared, result);
             result.complete(future, responseFor(prepared.completed(result.nowMs())));
         }
+    }
+
+    private void reject(
+            EndTxnRequest request,
+            ResponseFuture<?> future,
+            ErrorCode error,
+            CoordinatorResult result) {
+        transactions.confirmRejection(
+                request.transactionalId(), request.producerId(), request.producerEpoch(), result);
+        result.fail(future, error);
     }
 
     private void endWithFreshId(

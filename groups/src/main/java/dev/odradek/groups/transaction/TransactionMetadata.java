@@ -251,9 +251,18 @@ final class TransactionMetadata {
     /// Returns the error for a request whose producer ID is not [#producerId]. An ID that was just
     /// replaced because its epochs were exhausted gets PRODUCER_FENCED, as an earlier epoch would.
     ErrorCode errorForOtherId(long otherId) {
-        return otherId != NO_PRODUCER_ID && otherId == previousProducerId
+        return isPreviousId(otherId)
                 ? ErrorCode.PRODUCER_FENCED
                 : ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+    }
+
+    /// Whether this state has a later epoch or producer ID than a request.
+    boolean hasReplaced(long requestId, short requestEpoch) {
+        return requestId == producerId ? requestEpoch < producerEpoch : isPreviousId(requestId);
+    }
+
+    private boolean isPreviousId(long id) {
+        return id != NO_PRODUCER_ID && id == previousProducerId;
     }
 
     short producerEpoch() {

@@ -49,11 +49,20 @@ final class Transactions {
         result.appendWithoutReplay(changed.toRecord(transactionalId, cluster.transactionVersion()));
     }
 
-    /// Writes the unchanged state again, so that the operation's responses are sent only if this
-    /// broker is still the coordinator. Producers and partition leaders learn of a new one at
-    /// different times, so a rejection could otherwise rest on an outdated state.
-    void confirm(String transactionalId, TransactionMetadata known, CoordinatorResult result) {
-        result.appendWithoutReplay(known.toRecord(transactionalId, cluster.transactionVersion()));
+    /// Precedes each rejection that a producer cannot retry. It writes the unchanged state again,
+    /// so that the response is sent only if this broker is still the coordinator: producers and
+    /// partition leaders learn of a new one at different times. No coordinator would accept a
+    /// replaced producer, so that rejection needs no write.
+    void confirmRejection(
+            String transactionalId, long producerId, short epoch, CoordinatorResult result) {
+        TransactionMetadata known = ids.get(transactionalId);
+        if (known == null) {
+            result.appendWithoutReplay(
+                    CoordinatorRecord.tombstone(TransactionMetadata.key(transactionalId)));
+        } else if (!known.hasReplaced(producerId, epoch)) {
+            result.appendWithoutReplay(
+                    known.toRecord(transactionalId, cluster.transactionVersion()));
+        }
     }
 
     private void checkTransition(String transactionalId, TransactionMetadata changed) {

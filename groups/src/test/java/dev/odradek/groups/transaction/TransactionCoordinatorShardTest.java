@@ -366,18 +366,41 @@ class TransactionCoordinatorShardTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void failsVerificationOfNewerStateOnlyAfterAWriteIsCommitted(int laterEpochs) {
+    @CsvSource({"0, 0", "0, 1", "1, 0"})
+    void failsVerificationOfNewerStateOnlyAfterAWriteIsCommitted(int laterIds, int laterEpochs) {
         Producer producer = old.init();
         old.setAutoCommit(false);
 
         var verification =
                 old.sendVerification(
-                        5, new Producer(producer.id(), producer.epoch() + laterEpochs), P);
+                        5,
+                        new Producer(producer.id() + laterIds, producer.epoch() + laterEpochs),
+                        P);
         assertThat(verification.isDone()).isFalse();
         old.setAutoCommit(true);
 
         assertThat(added(verification)).isNotEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void rejectsAnUnknownTransactionalIdOnlyAfterAWriteIsCommitted() {
+        old.setAutoCommit(false);
+
+        var verification = old.sendVerification(5, new Producer(7, 0), P);
+        assertThat(verification.isDone()).isFalse();
+        old.setAutoCommit(true);
+
+        assertThat(added(verification)).isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    }
+
+    @Test
+    void fencesAReplacedProducerWithoutAWrite() {
+        Producer replaced = old.init();
+        old.init();
+        old.setAutoCommit(false);
+
+        assertThat(added(old.sendVerification(5, replaced, P)))
+                .isEqualTo(ErrorCode.PRODUCER_FENCED);
     }
 
     @Test
