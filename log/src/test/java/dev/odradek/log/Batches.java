@@ -21,6 +21,7 @@ public final class Batches {
     private short producerEpoch = -1;
     private int sequence = -1;
     private boolean transactional;
+    private boolean hasLogAppendTime;
 
     public static Batches batch() {
         return new Batches();
@@ -55,6 +56,12 @@ public final class Batches {
 
     public Batches transactional() {
         transactional = true;
+        return this;
+    }
+
+    /// Marks the timestamp as the broker's.
+    public Batches logAppendTime() {
+        hasLogAppendTime = true;
         return this;
     }
 
@@ -107,11 +114,13 @@ public final class Batches {
     }
 
     private RecordBatchBuilder builder(ByteBuf target) {
-        return new RecordBatchBuilder(target, Codec.of(compression))
-                .baseOffset(baseOffset)
-                .leaderEpoch(epoch)
-                .producer(producerId, producerEpoch, sequence)
-                .transactional(transactional);
+        var builder =
+                new RecordBatchBuilder(target, Codec.of(compression))
+                        .baseOffset(baseOffset)
+                        .leaderEpoch(epoch)
+                        .producer(producerId, producerEpoch, sequence)
+                        .transactional(transactional);
+        return hasLogAppendTime ? builder.logAppendTime(timestampMs) : builder;
     }
 
     public static ByteBuf join(ByteBuf... batches) {

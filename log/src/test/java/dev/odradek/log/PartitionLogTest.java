@@ -197,6 +197,22 @@ final class PartitionLogTest {
         assertThat(log.logEndOffset()).isEqualTo(3);
     }
 
+    @Test
+    void firstTransactionalBatchWithLogAppendTimeIsDuplicateOnlyWithSameRecords() {
+        LongFunction<Batches> firstAt =
+                ms -> batch().at(ms).logAppendTime().producer(7, 0, 0).transactional();
+        appendInTransaction(firstAt.apply(1_000).of("a"));
+
+        assertThat(append(firstAt.apply(1_001).of("a")))
+                .isInstanceOf(AppendOutcome.Duplicate.class);
+        assertThat(append(firstAt.apply(1_001).of("b"))).isInstanceOf(AppendOutcome.Rejected.class);
+
+        // A producer with several batches in flight must be able to retry the first.
+        append(batch().producer(7, 0, 1).transactional().of("c"));
+        assertThat(append(firstAt.apply(1_002).of("a")))
+                .isInstanceOf(AppendOutcome.Duplicate.class);
+    }
+
     private void appendInTransaction(ByteBuf records) {
         var guard = log.startVerification(7, (short) 0, 0, false).guard();
         log.appendAsLeader(records, 3, AppendOrigin.CLIENT, guard, 0);

@@ -12,9 +12,6 @@ public final class ProducerEntry {
     /// retry is lost.
     static final int BATCHES_KEPT = 10;
 
-    /// How much newer a batch may be, and count as a retry without a look at its records.
-    private static final long RETRY_NEWER_MS_MAX = 1_000;
-
     private final long producerId;
     // Oldest first. The array starts small, because most producers of a partition have one or two
     // batches.
@@ -166,12 +163,14 @@ public final class ProducerEntry {
     /// Kafka does, would drop its records. Rejecting a true retry only aborts its transaction.
     ///
     /// No producer retries a batch of an ended transaction. Within the open one, a later producer
-    /// starts at sequence 0, and its records have newer timestamps.
+    /// starts at sequence 0, and its records have other timestamps. Log append time hides those, so
+    /// the newest batch must then be compared.
     private boolean mayBeOfLaterProducer(RecordBatchView retry, SequenceRange original) {
-        boolean startsAgain =
-                retry.baseSequence() == 0
-                        && !retry.isLogAppendTime()
-                        && retry.maxTimestamp() - RETRY_NEWER_MS_MAX > original.timestampMs();
+        boolean mayDiffer =
+                retry.isLogAppendTime()
+                        ? original.equals(newest())
+                        : retry.maxTimestamp() != original.timestampMs();
+        boolean startsAgain = retry.baseSequence() == 0 && mayDiffer;
         return retry.isTransactional() && (!isInOpenTransaction(original) || startsAgain);
     }
 

@@ -104,18 +104,20 @@ final class ProducerStatesTest {
     }
 
     @Test
-    void muchNewerFirstBatchOfATransactionalProducerIsNoDuplicate() {
+    void firstBatchOfATransactionalProducerWithAnotherTimestampIsNoDuplicate() {
         ProducerStates states = states(false);
         append(states, batch().at(5_000).producer(1, 0, 0).transactional().of("a"));
         append(states, batch().at(5_000).offset(1).producer(1, 0, 1).transactional().of("b"));
         append(states, batch().at(5_000).offset(2).producer(2, 0, 0).of("c"));
 
-        assertRejected(
-                append(states, batch().at(6_001).producer(1, 0, 0).transactional().of("x")),
-                ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        for (long ms : List.of(4_999L, 5_001L)) {
+            assertRejected(
+                    append(states, batch().at(ms).producer(1, 0, 0).transactional().of("x")),
+                    ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        }
         assertThat(
                         Stream.of(
-                                batch().at(6_000).producer(1, 0, 0).transactional().of("a"),
+                                batch().at(5_000).producer(1, 0, 0).transactional().of("a"),
                                 batch().at(9_000).producer(1, 0, 1).transactional().of("b"),
                                 batch().at(9_000).producer(2, 0, 0).of("c")))
                 .allMatch(retry -> append(states, retry) instanceof ProducerDecision.Duplicate);
