@@ -284,11 +284,7 @@ final class LogTrimmer {
             }
             BatchPosition kept = segment.findLast(lease, 0, first.position());
             long keptEnd =
-                    kept != null
-                            ? kept.lastOffset() + 1
-                            : index > 0
-                                    ? segments.get(index - 1).readNextOffset()
-                                    : segment.baseOffset();
+                    kept == null ? endOfSegmentsBefore(segments, index) : kept.lastOffset() + 1;
             long committed = Math.min(state.highWatermark, Math.min(offset, first.baseOffset()));
             return Math.max(Math.max(keptEnd, committed), Math.min(offset, state.startOffset));
         } catch (DamagedSegmentException _) {
@@ -297,6 +293,12 @@ final class LogTrimmer {
         } finally {
             lease.release();
         }
+    }
+
+    private static long endOfSegmentsBefore(SegmentList segments, int index) throws IOException {
+        return index == 0
+                ? segments.first().baseOffset()
+                : segments.get(index - 1).readNextOffset();
     }
 
     /// Removes segments from newest to oldest, each durably before the next, so that a crash cannot

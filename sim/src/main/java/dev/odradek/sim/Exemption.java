@@ -121,8 +121,8 @@ public enum Exemption {
             "The leader forgets the sequence with the record, as Kafka does"),
 
     LAST_BATCH_DAMAGED(
-            "SequencesGapless",
-            "A sequence error or a gap in the log after a producer's batch that was damaged on the leader that responded, or for the retry of that batch",
+            "SequencesGapless, WrittenOnce, OrderKept",
+            "A sequence error or a gap in the log after a producer's batch that was damaged on the leader that responded, or the retry of that batch",
             "A leader whose recovery has skipped that batch lacks its sequence until the repair, as damage.md states"),
 
     WRONG_BASE_OFFSET_SERVED(
@@ -174,7 +174,7 @@ public enum Exemption {
 
     TRANSACTIONS_SHARE_AN_EPOCH(
             "TransactionsWhole, AbortedRecordsUnread, CommittedRecordsRead, NoNeedlessAbort",
-            "A transaction without epoch bumps that has lost a marker or its coordinator's state, or whose epoch was assigned again",
+            "A transaction without epoch bumps that has lost a marker or its coordinator's state, or whose epoch was assigned again; with epoch bumps, two incomplete ones with one epoch",
             "Without a common clock, nothing tells the transactions of one epoch apart"),
 
     HANGING_TRANSACTION_GIVEN_UP(
@@ -252,6 +252,11 @@ public enum Exemption {
             "ONE_WORKER, ONCE_IN_A_PROCESS",
             "An assigned task that a member reported as not owned, and then started before it got a response",
             "As in Kafka, such a task moves without a revocation. Commits for it in the old member epoch are rejected"),
+
+    OFFSETS_FROM_REPLACED_COORDINATOR(
+            "OffsetsMatchOutput",
+            "A consumer without membership fetches offsets from a coordinator that does not know of its successor yet; it asks again",
+            "As in Kafka, a read writes nothing, so it may miss the successor's commits, as durability.md states"),
 
     HEARTBEAT_TO_REPLACED_COORDINATOR(
             "OneOwnerPerPartition, OneRolePerProcess, NoNeedlessRemoval",

@@ -94,11 +94,6 @@ public final class ClusterRun {
         }
     }
 
-    public static Scenario scenarioOf(Preset preset, long seed, int maxBrokers) {
-        var recipe = new Recipe(preset, seed, maxBrokers);
-        return Scenario.draw(recipe, recipe.newIngredients());
-    }
-
     /// Returns the setup of a seed, without drawn settings and without creating its cluster.
     public static ClusterSetup setupOf(Scenario scenario, long seed) {
         var random = new SplittableRandom(seed);

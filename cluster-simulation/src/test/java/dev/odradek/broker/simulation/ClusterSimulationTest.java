@@ -8,6 +8,7 @@ import dev.odradek.broker.simulation.cluster.EventCounts;
 import dev.odradek.broker.simulation.cluster.PipelineEvent;
 import dev.odradek.broker.simulation.cluster.Preset;
 import dev.odradek.broker.simulation.cluster.Recipe;
+import dev.odradek.broker.simulation.cluster.Scenario;
 import dev.odradek.broker.simulation.cluster.Trait;
 import dev.odradek.broker.simulation.fault.MomentCounts;
 import dev.odradek.broker.simulation.fault.Moments;
@@ -174,7 +175,7 @@ class ClusterSimulationTest {
     private static LongStream seedsWith(Preset preset, Trait... traits) {
         return LongStream.range(1, 100_000)
                 .filter(seed ->
-                        ClusterRun.scenarioOf(preset, seed, Recipe.MAX_BROKERS)
+                        Scenario.of(new Recipe(preset, seed))
                                 .traits()
                                 .containsAll(List.of(traits)));
     }

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 public final class LogManifest {
     private static final Logger log = LoggerFactory.getLogger(LogManifest.class);
-    private static final String FILE_NAME = ".odradek-manifest";
+    public static final String FILE_NAME = ".odradek-manifest";
     // The first bytes of `.odradek-manifest`. The last byte is the format version.
     private static final long MAGIC = 0x4f44524d414e4901L;
     private static final int NO_PRODUCERS = -1;

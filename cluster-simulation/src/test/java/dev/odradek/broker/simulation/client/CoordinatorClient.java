@@ -50,15 +50,7 @@ public final class CoordinatorClient {
         if (!awaited.getAsBoolean()) {
             return;
         }
-        Runnable retry =
-                () -> {
-                    known.remove(key);
-                    client.refresh();
-                    client.loop()
-                            .schedule(
-                                    ClusterClient.BACKOFF_MS,
-                                    () -> send(key, request, awaited, onResponse));
-                };
+        Runnable retry = () -> retry(key, () -> send(key, request, awaited, onResponse));
         PeerAddress coordinator = known.get(key);
         if (coordinator == null) {
             find(key, () -> send(key, request, awaited, onResponse), retry);
@@ -80,6 +72,13 @@ public final class CoordinatorClient {
                         onResponse.accept(coordinator, error, responded.response());
                     }
                 });
+    }
+
+    /// Forgets the coordinator, and runs the next attempt after a backoff.
+    public void retry(Key key, Runnable attempt) {
+        known.remove(key);
+        client.refresh();
+        client.loop().schedule(ClusterClient.BACKOFF_MS, attempt);
     }
 
     private void find(Key key, Runnable onFound, Runnable retry) {

@@ -77,8 +77,7 @@ class DrawnSettingsTest {
     }
 
     private static Scenario scenarioOf(long seed) {
-        var recipe = new Recipe(Preset.ALL, seed);
-        return Scenario.draw(recipe, recipe.newIngredients());
+        return Scenario.of(new Recipe(Preset.ALL, seed));
     }
 
     private static ClusterSetup setupOf(Scenario scenario) {

@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation.cluster;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.simulation.invariant.CoordinatorFacts;
 import dev.odradek.metadata.TopicImage;
@@ -25,6 +26,11 @@ public record ObservedCoordinators(SimCluster cluster) implements CoordinatorFac
                 cluster.durability.image().topics().topic(topic) instanceof TopicImage known
                         ? CoordinatorRuntime.partitionFor(key, known.partitions().size())
                         : 0);
+    }
+
+    @Override
+    public boolean isNewestCoordinator(PeerAddress broker, String groupId) {
+        return cluster.state.isNewestCoordinator(broker, groupId);
     }
 
     @Override

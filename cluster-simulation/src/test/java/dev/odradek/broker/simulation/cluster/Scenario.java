@@ -47,6 +47,11 @@ public record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
                     Map.entry("metadata.log.max.record.bytes.between.snapshots", "1024"),
                     Map.entry("metadata.max.retention.bytes", "2048"));
 
+    /// Returns the scenario that a run of this recipe has.
+    public static Scenario of(Recipe recipe) {
+        return draw(recipe, recipe.newIngredients());
+    }
+
     /// Draws the scenario of a recipe. Some workloads ignore its limit on the number of brokers.
     public static Scenario draw(Recipe recipe, Ingredients ingredients) {
         var random = new SplittableRandom(~recipe.seed());

@@ -16,6 +16,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.LogStartCopy;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.recover.LogManifest;
 import dev.odradek.log.recover.SegmentInventory;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.metadata.PartitionRegistration;
@@ -300,7 +301,7 @@ public final class LogDamage {
     private boolean restoreEpochFile(Disk disk, Target target, long draw) throws IOException {
         // Without a manifest, a clean start takes a single contradicting batch for damage.
         if (disk.exists(target.logDir().resolve(CLEAN_SHUTDOWN))
-                && !disk.exists(target.logDir().resolve(WrongEpochStart.MANIFEST))) {
+                && !disk.exists(target.logDir().resolve(LogManifest.FILE_NAME))) {
             return false;
         }
         boolean isRestored = OutdatedEpochFile.restore(disk, target.directory, draw);

@@ -13,6 +13,7 @@ import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.recover.LogManifest;
 import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,8 +27,6 @@ import java.util.List;
 /// The file is still right for the latest batches. Startup therefore misses the damage if the
 /// manifest of the clean shutdown is lost too, as after a copy or use by Kafka.
 public final class WrongEpochStart implements Workload {
-    static final String MANIFEST = ".odradek-manifest";
-
     private final SimCluster cluster;
     private final Topics topics;
 
@@ -97,7 +96,7 @@ public final class WrongEpochStart implements Workload {
                 .onWrongEpoch(wrongStart, right.startOffset());
         EpochCheckpoint.write(disk, directory, entries);
         Path logDir = requireNonNull(directory.getParent());
-        disk.delete(logDir.resolve(MANIFEST));
+        disk.delete(logDir.resolve(LogManifest.FILE_NAME));
         boolean _ = disk.fileSystemFlush(logDir).flush();
         LogDamage.of(cluster).onHit(victim, trio.partition());
         cluster.events.count(RecoveryEvent.AUXILIARY_FILE_DAMAGED);

@@ -189,7 +189,8 @@ public final class History implements ValueSink {
             known.offsetOf.put(value, offset);
         } else {
             ViolationException.check(
-                    mayBeMissing(partition, value, offset),
+                    mayBeMissing(partition, value, offset)
+                            || wasDamaged(partition, Math.min(offset, elsewhere)),
                     WRITTEN_ONCE,
                     "%s has value %x at offsets %d and %d",
                     partition,
@@ -197,6 +198,22 @@ public final class History implements ValueSink {
                     elsewhere,
                     offset);
         }
+    }
+
+    /// Whether the batch with this offset was damaged on the leader. The values of a batch are
+    /// consecutive, so its base offset is not before their run.
+    private boolean wasDamaged(TopicPartition partition, long offset) {
+        Map<Long, Long> values = of(partition).valueAt;
+        return Exemption.LAST_BATCH_DAMAGED.appliesIf(
+                missing.wasDamagedOnLeader(
+                        partition,
+                        base ->
+                                base == offset
+                                        || (base < offset
+                                                && values.get(base) instanceof Long first
+                                                && Objects.equals(
+                                                        values.get(offset),
+                                                        first + offset - base))));
     }
 
     /// Returns the number of values acknowledged so far.
@@ -322,7 +339,8 @@ public final class History implements ValueSink {
                             ViolationException.check(
                                     Exemption.DELETED_RECORDS.appliesIf(itsOffset < retainedFrom)
                                             || isExcusedByLoss(partition, overtaking, itsOffset)
-                                            || isExcusedByLoss(partition, value, offset),
+                                            || isExcusedByLoss(partition, value, offset)
+                                            || wasDamaged(partition, itsOffset),
                                     ORDER_KEPT,
                                     "%s has value %x at offset %d after %x",
                                     partition,

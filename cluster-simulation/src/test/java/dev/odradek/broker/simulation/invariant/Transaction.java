@@ -39,6 +39,7 @@ public final class Transaction {
     private boolean hasLostState;
     private boolean hasLostOffset;
     private boolean isAbortedByOperator;
+    private boolean hasTwin;
 
     /// The outcome of a transaction, as far as its producer knows.
     enum Outcome {
@@ -143,10 +144,22 @@ public final class Transaction {
                         && endsBefore.containsKey(log);
     }
 
+    /// Notes whether a coordinator that has lost records has given this transaction's epoch to the
+    /// producer of a later one, while this one is incomplete.
+    void onBegun(Transaction later) {
+        if (later.isEpochReused
+                && later.owner.producerId() == owner.producerId()
+                && later.owner.epoch() == owner.epoch()) {
+            hasTwin = true;
+            later.hasTwin = true;
+        }
+    }
+
     /// Whether the marker of another transaction may decide this one.
     boolean mayShareEpoch() {
-        return !owner.hasEpochPerTransaction()
-                && (isEpochReused || isInterrupted || markerLostMs != NEVER);
+        return owner.hasEpochPerTransaction()
+                ? hasTwin
+                : isEpochReused || isInterrupted || markerLostMs != NEVER;
     }
 
     /// Whether no log may have its outcome any more. A lost marker alone is not enough, because the

@@ -31,8 +31,8 @@ public final class TransactionHistory implements ValueSink {
 
     public final ProducerEpochs epochs;
     public final AbortCauses aborts;
+    public final CoordinatorFacts facts;
 
-    private final CoordinatorFacts facts;
     private final Map<Long, Transaction> transactionOf = new HashMap<>();
     private final List<Transaction> transactions = new ArrayList<>();
     private final List<Transaction> incomplete = new ArrayList<>();
@@ -53,6 +53,7 @@ public final class TransactionHistory implements ValueSink {
     public Transaction begun(TransactionOwner owner, long inputFrom, long inputTo) {
         var transaction =
                 new Transaction(facts, owner, epochs.mayBeReused(owner), inputFrom, inputTo);
+        incomplete.forEach(each -> each.onBegun(transaction));
         transactions.add(transaction);
         incomplete.add(transaction);
         return transaction;

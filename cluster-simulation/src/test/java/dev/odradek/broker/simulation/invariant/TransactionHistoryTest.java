@@ -8,6 +8,7 @@ import static dev.odradek.broker.simulation.invariant.TransactionHistory.FENCED_
 import static dev.odradek.broker.simulation.invariant.TransactionHistory.OFFSETS_MATCH_OUTPUT;
 import static dev.odradek.broker.simulation.invariant.TransactionHistory.WHOLE_OR_NOT_AT_ALL;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
@@ -47,6 +48,11 @@ class TransactionHistoryTest {
         @Override
         public TopicPartition logOf(String topic, String key) {
             return new TopicPartition(topic, 0);
+        }
+
+        @Override
+        public boolean isNewestCoordinator(PeerAddress broker, String groupId) {
+            return true;
         }
 
         @Override

@@ -109,7 +109,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
         return new Simulation(
                 seed -> new ClusterRun(preset, seed, MAX_BROKERS).run(),
                 seed ->
-                        ClusterRun.scenarioOf(preset, seed, MAX_BROKERS)
+                        Scenario.of(new Recipe(preset, seed, MAX_BROKERS))
                                 .traits()
                                 .containsAll(List.of(needed)),
                 preset == Preset.BALANCER ? MAX_BALANCER_SEEDS : MAX_SEEDS,
@@ -117,7 +117,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
     }
 
     private static boolean demotesUnderAcksOne(long seed) {
-        Scenario scenario = ClusterRun.scenarioOf(Preset.BALANCER, seed, MAX_BROKERS);
+        Scenario scenario = Scenario.of(new Recipe(Preset.BALANCER, seed, MAX_BROKERS));
         return scenario.has(Trait.ACKS_ONE) && ClusterRun.setupOf(scenario, seed).hasSlowBroker;
     }
 }

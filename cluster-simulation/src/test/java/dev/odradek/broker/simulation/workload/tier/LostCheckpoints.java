@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation.workload.tier;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.recover.LogManifest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class LostCheckpoints {
                 if (random.nextInt(4) > 0) {
                     disk.delete(logDir.resolve(OffsetCheckpoint.LOG_START.fileName()));
                     // The manifest of the clean shutdown has the same offsets.
-                    disk.delete(logDir.resolve(".odradek-manifest"));
+                    disk.delete(logDir.resolve(LogManifest.FILE_NAME));
                 }
                 for (String name : disk.list(logDir).stream().sorted().toList()) {
                     Path log = logDir.resolve(name);

@@ -8,6 +8,7 @@ import dev.odradek.broker.simulation.client.CoordinatorClient;
 import dev.odradek.broker.simulation.client.CoordinatorClient.CoordinatorCall;
 import dev.odradek.broker.simulation.client.CoordinatorClient.Key;
 import dev.odradek.broker.simulation.invariant.AbortCauses;
+import dev.odradek.broker.simulation.invariant.CoordinatorFacts;
 import dev.odradek.broker.simulation.invariant.History;
 import dev.odradek.broker.simulation.invariant.ProducerEpochs;
 import dev.odradek.broker.simulation.invariant.ProducerEpochs.Baseline;
@@ -107,6 +108,7 @@ public final class TransactionalProducer {
         void fetchOffset(
                 ClusterClient client,
                 CoordinatorClient coordinators,
+                CoordinatorFacts facts,
                 BooleanSupplier awaited,
                 LongConsumer onOffset) {
             coordinators.send(
@@ -116,7 +118,20 @@ public final class TransactionalProducer {
                             () -> offsetFetch(client.topicId(input.topic())),
                             Identity::errorOf),
                     awaited,
-                    (_, error, response) -> {
+                    (coordinator, error, response) -> {
+                        if (Exemption.OFFSETS_FROM_REPLACED_COORDINATOR.appliesIf(
+                                !facts.isNewestCoordinator(coordinator, transactionalId))) {
+                            coordinators.retry(
+                                    group(),
+                                    () ->
+                                            fetchOffset(
+                                                    client,
+                                                    coordinators,
+                                                    facts,
+                                                    awaited,
+                                                    onOffset));
+                            return;
+                        }
                         ViolationException.check(
                                 error == ErrorCode.NONE,
                                 TransactionHistory.OFFSETS_MATCH_OUTPUT,
@@ -254,6 +269,7 @@ public final class TransactionalProducer {
                                 identity.fetchOffset(
                                         client,
                                         coordinators,
+                                        history.facts,
                                         () -> !stopped,
                                         from -> new Work(from).begin());
                             }

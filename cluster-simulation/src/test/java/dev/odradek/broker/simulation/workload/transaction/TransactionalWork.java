@@ -238,6 +238,7 @@ public final class TransactionalWork {
             identity.fetchOffset(
                     client,
                     new CoordinatorClient(client),
+                    history.facts,
                     () -> true,
                     offset -> {
                         history.committedOffset(identity.transactionalId(), offset);
