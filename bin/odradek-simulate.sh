@@ -117,9 +117,11 @@ jvm=(-XX:+UseSerialGC -Xms512m -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCac
 if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
     jvm+=(-XX:+UseTransparentHugePages)
 fi
-# In a short run, the optimizing compiler costs more time than it saves.
+# In a short run, the optimizing compiler costs more time than it saves. In a long one, less inlining makes it finish sooner.
 if [[ ${2:-} =~ ^([0-9]{1,2}s?|1m)$ ]]; then
     jvm+=(-XX:TieredStopAtLevel=1)
+else
+    jvm+=(-XX:MaxInlineLevel=6 -XX:FreqInlineSize=120 -XX:InlineSmallCode=1200)
 fi
 agent=()
 if [ "$1" = --bugs ]; then

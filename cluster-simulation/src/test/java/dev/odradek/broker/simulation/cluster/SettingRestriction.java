@@ -153,6 +153,11 @@ record SettingRestriction(
                                     3_000,
                                     "an abandoned copy is deleted after ten intervals")
                             .onlyWith(Trait.TIERING),
+                    atLeast(
+                                    "remote\\.log\\.manager\\.task\\.interval\\.ms",
+                                    400,
+                                    "a late upload must end within ten intervals")
+                            .onlyWith(Trait.TIERING),
                     atMost(
                                     "replica\\.fetch\\.min\\.bytes",
                                     1,

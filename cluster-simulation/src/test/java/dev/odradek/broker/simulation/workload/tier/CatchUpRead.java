@@ -252,7 +252,8 @@ public final class CatchUpRead {
         var scanner = new BatchScanner().over(records);
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
-            if (cursor.replica.partition().isPredictable()) {
+            ObservedPartition partition = cursor.replica.partition();
+            if (partition.isPredictable() && partition.isObserved(batch.baseOffset())) {
                 check(cursor, batch, filter.isVisible(batch));
             }
             cursor.offset = batch.nextOffset();

@@ -56,7 +56,9 @@ final class LateTopic {
     }
 
     /// Leaves a damaged segment, or a cluster that has forgotten the topic or its tiering.
-    void run() {
+    ///
+    /// @param onRollback called when the inspections end, because the metadata goes back
+    void run(Runnable onRollback) {
         var withoutTopic = new MetadataBackup(cluster.state.nodes());
         admin.createTopic(NAME.topic(), 1);
         cluster.timeline.await(() -> leader().isPresent(), NAME + " has a leader");
@@ -80,6 +82,7 @@ final class LateTopic {
         }
         enableTiering(replica.log());
         cluster.timeline.await(() -> replica.log().localStartOffset() > 0, NAME + " is tiered");
+        onRollback.run();
         rollBack(random.nextBoolean() ? withoutTopic : withoutTiering, id);
     }
 

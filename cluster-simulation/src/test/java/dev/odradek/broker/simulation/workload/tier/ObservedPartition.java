@@ -40,6 +40,7 @@ public final class ObservedPartition {
     private boolean isTopicDeleted;
     private int losses;
     private boolean isUnsettled;
+    private long observedUntil = Long.MAX_VALUE;
 
     ObservedPartition(RemotePartitionId id, TierPlan plan, StoredSegments stored) {
         this.id = id;
@@ -90,6 +91,15 @@ public final class ObservedPartition {
     /// Whether [#committed] and [#retainedFrom] determine what brokers must respond.
     boolean isPredictable() {
         return !isTopicDeleted && !Exemption.FORKED_TIERED_LOG.appliesIf(isUnsettled);
+    }
+
+    /// Notes that [#committed] no longer grows with the log.
+    void endObservation() {
+        observedUntil = committed.endOffset();
+    }
+
+    boolean isObserved(long offset) {
+        return offset < observedUntil;
     }
 
     /// Takes the branch of the last leader, from its log start on, as the committed log.

@@ -307,7 +307,8 @@ public final class TierWorkload implements Workload {
     @Override
     public void checkShutdown() {
         if (plan.hasLateTopic()) {
-            new LateTopic(cluster, topics.admin, stored).run();
+            new LateTopic(cluster, topics.admin, stored)
+                    .run(() -> ledger.partitions().forEach(ObservedPartition::endObservation));
         }
         boolean hangs = random.nextInt(3) == 0;
         if (hangs) {
