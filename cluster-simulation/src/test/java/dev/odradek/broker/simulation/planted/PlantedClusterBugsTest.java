@@ -41,6 +41,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         Preset.COORDINATORS,
                         PlantedTransactionBugs.UNDER_CHURN,
                         Trait.TRANSACTIONS),
+                shortRuns(PlantedLossBugs.UNDER_WRONG_EPOCHS, Trait.WRONG_EPOCH_START),
                 shortRuns(PlantedGroupBugs.IN_SHORT_RUNS, Trait.GROUPS),
                 longRuns(PlantedGroupBugs.IN_LONG_RUNS, Trait.GROUPS),
                 cluster(Preset.COORDINATORS, PlantedGroupBugs.UNDER_CHURN, Trait.GROUPS),

@@ -7,6 +7,7 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
+import dev.odradek.broker.replica.PlantedDivergenceBugs;
 import dev.odradek.broker.simulation.client.PartitionReader;
 import dev.odradek.broker.simulation.fault.MetadataLosses;
 import dev.odradek.broker.simulation.invariant.DeletedPrefix;
@@ -29,6 +30,14 @@ final class PlantedLossBugs {
                             .describedAs("the scrub reports damage in intact logs")
                             .plantedBy(dropCall("log.SegmentCheck", "result", "sizeBytes"))
                             .foundBy(ScrubWorkload.NO_FALSE_DAMAGE, LONG));
+
+    static final List<PlantedBug> UNDER_WRONG_EPOCHS =
+            List.of(
+                    bug(25, "WRONG_EPOCH_OBEYED_IN_CLUSTER")
+                            .describedAs(
+                                    "a follower truncates committed records without comparing them")
+                            .plantedBy(PlantedDivergenceBugs.COMPARES_NO_BATCH)
+                            .foundBy(ReplicationLedger.HIGH_WATERMARK_MONOTONE, LONG));
 
     static final List<PlantedBug> ALL =
             List.of(
