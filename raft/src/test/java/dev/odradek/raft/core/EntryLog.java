@@ -22,6 +22,7 @@ final class EntryLog implements LogView {
     int flushed;
     @Nullable OffsetAndEpoch snapshot;
     long start;
+    boolean isIncomplete;
 
     EntryLog append(int... epochs) {
         for (int epoch : epochs) {
@@ -72,6 +73,6 @@ final class EntryLog implements LogView {
 
     @Override
     public boolean isIncomplete() {
-        return false;
+        return isIncomplete;
     }
 }

@@ -4,6 +4,8 @@ import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Drives one core from a test: sends it events, records its effects, and applies the log effects.
@@ -15,8 +17,27 @@ final class ScriptedCore {
     private @Nullable ElectionState persisted;
 
     ScriptedCore(int id, VoterSet voters, EntryLog log, @Nullable ElectionState stored) {
+        this(
+                QuorumConfigs.defaults(Replicas.voter(id), true),
+                Replicas.history(voters),
+                log,
+                stored);
+    }
+
+    ScriptedCore(
+            QuorumConfig config,
+            VoterHistory voters,
+            EntryLog log,
+            @Nullable ElectionState stored) {
         this.log = log;
-        this.core = Replicas.core(id, voters, log, stored, nowMs);
+        this.core =
+                new RaftCore(
+                        config,
+                        log,
+                        voters,
+                        stored,
+                        new SplittableRandom(config.local().key().id()),
+                        nowMs);
         perform(core.start(nowMs));
     }
 
@@ -32,7 +53,7 @@ final class ScriptedCore {
     /// Returns the leader of a three-voter quorum that was elected in `epoch` and has flushed its
     /// first record.
     static ScriptedCore leaderOfThree(EntryLog log, int epoch) {
-        var script = voter(1, 3, log, new ElectionState(epoch - 1, -1, null, java.util.Set.of()));
+        var script = voter(1, 3, log, new ElectionState(epoch - 1, -1, null, Set.of()));
         script.elapse(2_001);
         script.voteFrom(2, true);
         script.voteFrom(2, true);
@@ -49,6 +70,11 @@ final class ScriptedCore {
     List<Effect> elapse(long ms) {
         nowMs += ms;
         return step(new RaftEvent.Tick());
+    }
+
+    /// Advances the time to the tick that the core has scheduled.
+    List<Effect> nextTick() {
+        return elapse(core.nextTickMs() - nowMs);
     }
 
     private void perform(List<Effect> done) {
@@ -157,6 +183,15 @@ final class ScriptedCore {
                         end,
                         null,
                         new EntryLog.Entries(List.of())));
+    }
+
+    /// Returns a stored election state without a vote.
+    static ElectionState following(int leader, int epoch) {
+        return new ElectionState(epoch, leader, null, Set.of());
+    }
+
+    static RaftEvent.LeaderHint leader(int id, int epoch) {
+        return new RaftEvent.LeaderHint(id, epoch, List.of());
     }
 
     static RaftEvent.LeaderHint noLeader(int epoch) {
