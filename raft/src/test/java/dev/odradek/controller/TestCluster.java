@@ -2,6 +2,8 @@ package dev.odradek.controller;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.controller.decision.BrokerFile;
+import dev.odradek.controller.decision.ClusterHistory;
+import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.BalancerConfig;
 import dev.odradek.controller.spi.ConfigDefinitions;
@@ -255,6 +257,15 @@ public final class TestCluster {
 
     public ClusterImage image() {
         return controller.committedImage();
+    }
+
+    /// Returns the state after all records that this controller has appended, without delayed
+    /// handovers or knowledge of the replicas' logs.
+    public ClusterView view() {
+        var history = new ClusterHistory();
+        history.replayCommitted(
+                new CommittedBatch(1, log.records.size(), 1, 0, log.records, BATCH_BYTES));
+        return new ClusterView(history.newest(), configs);
     }
 
     public <Q extends Message, R extends Message> AtomicReference<@Nullable R> submit(

@@ -63,6 +63,91 @@ class PartitionChangeTest {
         assertThat(record.isr()).containsExactly(1, 4);
     }
 
+    /// Kafka's controller can leave a broker in the ISR that is no longer a replica.
+    @Test
+    void changesPartitionThatIsAlreadyInconsistent() {
+        var before =
+                new PartitionRegistration(
+                        List.of(1, 2),
+                        List.of(DIRECTORY, DIRECTORY),
+                        List.of(1, 9),
+                        List.of(),
+                        List.of(),
+                        PartitionRegistration.NO_LEADER,
+                        LeaderRecoveryState.RECOVERED,
+                        3,
+                        7,
+                        List.of(),
+                        List.of());
+
+        assertThat(change(before).leader()).isEqualTo(1);
+    }
+
+    @Test
+    void leaderIsInTheIsrWhichSharesNoReplicaWithTheElr() {
+        var replicas = List.of(1, 2);
+        var consistent = new PartitionMembers(replicas, List.of(1), List.of(2));
+
+        assertThat(consistent.areConsistentWith(1)).isTrue();
+        assertThat(consistent.areConsistentWith(2)).isFalse();
+        assertThat(new PartitionMembers(replicas, List.of(1), List.of(1)).areConsistentWith(1))
+                .isFalse();
+        assertThat(new PartitionMembers(replicas, List.of(1, 3), List.of()).areConsistentWith(1))
+                .isFalse();
+        assertThat(new PartitionMembers(replicas, List.of(1), List.of(3)).areConsistentWith(1))
+                .isFalse();
+    }
+
+    @Test
+    void electsLastKnownLeaderAfterTheElrFeatureWasDisabled() {
+        var before =
+                new PartitionRegistration(
+                        List.of(1, 2),
+                        List.of(DIRECTORY, DIRECTORY),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        PartitionRegistration.NO_LEADER,
+                        LeaderRecoveryState.RECOVERED,
+                        3,
+                        7,
+                        List.of(),
+                        List.of(2));
+        var rules =
+                new PartitionChange.Rules(
+                        MetadataVersion.LATEST_PRODUCTION, false, 2, _ -> true, _ -> DIRECTORY);
+
+        var change = new PartitionChange(TOPIC, 0, before, rules).record().orElseThrow();
+
+        assertThat(((PartitionChangeRecord) change.message()).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void withoutElrTheLastIsrMemberOutranksAnOldLastKnownLeader() {
+        var before =
+                new PartitionRegistration(
+                        List.of(1, 2),
+                        List.of(DIRECTORY, DIRECTORY),
+                        List.of(1),
+                        List.of(),
+                        List.of(),
+                        1,
+                        LeaderRecoveryState.RECOVERED,
+                        3,
+                        7,
+                        List.of(),
+                        List.of(2));
+        var rules =
+                new PartitionChange.Rules(
+                        MetadataVersion.LATEST_PRODUCTION, false, 2, id -> id == 2, _ -> DIRECTORY);
+
+        var change =
+                new PartitionChange(TOPIC, 0, before, rules).isr(List.of()).record().orElseThrow();
+
+        assertThat(((PartitionChangeRecord) change.message()).leader())
+                .isEqualTo(PartitionRegistration.NO_LEADER);
+    }
+
     private static PartitionChangeRecord change(PartitionRegistration before) {
         var rules =
                 new PartitionChange.Rules(

@@ -122,6 +122,14 @@ class LogComparisonTest {
     }
 
     @Test
+    void halfOfTheReplicasAreNoMajority() {
+        live.retainAll(Set.of(1));
+        witnesses = Set.of(1);
+
+        assertThat(winner(at(5), Unknown.PENDING, Unknown.OFFLINE)).isEqualTo(NO_LEADER);
+    }
+
+    @Test
     void waitsForTheLongestLogToBeLive() {
         live.remove(2);
         assertThat(winner(at(5), at(9), at(7))).isEqualTo(NO_LEADER);
