@@ -41,6 +41,9 @@ final class RenameByCopy {
     synchronized void rename(Path from, Path copy, Path to) throws IOException {
         try {
             copy(from, copy);
+            // Sync the name of the copy before the intent file. Recovery takes a missing copy for a
+            // renamed one, and deletes the original.
+            disk.syncDirectory(Objects.requireNonNull(from.getParent()));
         } catch (IOException e) {
             deleteAfter(e, copy);
             throw e;
