@@ -111,4 +111,19 @@ final class LeaderEpochsTest {
         scheduler.shutdown();
         assertThat(new RealDisk().exists(path)).isTrue();
     }
+
+    @Test
+    void changesWithoutEffectReturnTheSameInstance() {
+        LeaderEpochs epochs = LeaderEpochs.EMPTY.assign(1, 5).assign(3, 10);
+
+        assertThat(epochs.assign(3, 10)).isSameAs(epochs);
+        assertThat(epochs.truncateFromStart(5)).isSameAs(epochs);
+    }
+
+    @Test
+    void earlierEpochReplacesItsOwnEntryAndAllLaterOnes() {
+        LeaderEpochs epochs = LeaderEpochs.EMPTY.assign(1, 5).assign(3, 10);
+
+        assertThat(epochs.assign(1, 7).entries()).containsExactly(new EpochEntry(1, 7));
+    }
 }

@@ -50,4 +50,14 @@ final class RetentionTest {
         var empty = List.of(new Candidate(10, 0, 1, true));
         assertThat(new Retention(10, 10).byTime(empty, 1, 10_000).count()).isZero();
     }
+
+    @Test
+    void logAtItsSizeLimitLosesOnlyEmptySegments() {
+        var segments =
+                List.of(
+                        new Retention.Candidate(10, 0, 0, false),
+                        new Retention.Candidate(20, 100, 0, true));
+
+        assertThat(new Retention(0, 20).bySize(segments, 100, 100).count()).isOne();
+    }
 }
