@@ -150,4 +150,20 @@ class RenameByCopyTest {
             assertThat(content(directory.resolve(stray))).isEqualTo(expected);
         }
     }
+
+    @Test
+    void incompleteDeletionTakesTheDirectoryOffline() throws IOException {
+        disk.deleteTree(from);
+        try (var node = new TestNode(directory, disk)) {
+            node.start();
+            node.restart();
+            disk.unmovable = node.partitionPath();
+            disk.failAfter(1);
+
+            assertThatThrownBy(() -> node.directories.delete(TestNode.ORDERS))
+                    .hasCauseInstanceOf(RenameByCopy.UnfinishedException.class);
+
+            assertThat(node.directories.isOffline(directory)).isTrue();
+        }
+    }
 }

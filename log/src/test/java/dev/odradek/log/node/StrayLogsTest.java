@@ -4,6 +4,8 @@ import static dev.odradek.log.node.MovingNode.A;
 import static dev.odradek.log.node.MovingNode.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,5 +47,24 @@ final class StrayLogsTest {
         assertThat(files)
                 .noneMatch(name -> name.startsWith("00000000000000000000."))
                 .contains("00000000000000000002.log", "00000000000000000004.log");
+    }
+
+    @Test
+    void trimKeepsTheSegmentThatContainsTheOffset() throws IOException {
+        Path stray = A.resolve(node.names(A).getFirst());
+        node.mount.writeAtomically(stray.resolve("00000000000000000003.snapshot"), new byte[0]);
+
+        node.directories.strays().trim(ORDERS, 3);
+        node.tasks.runDue();
+
+        assertThat(node.disk.peekNames(stray)).contains("00000000000000000002.log");
+    }
+
+    @Test
+    void deletesTheFilesOnRequest() {
+        node.directories.strays().delete(ORDERS);
+        node.tasks.runDue();
+
+        assertThat(node.names(A)).isEmpty();
     }
 }
