@@ -9,6 +9,8 @@ import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ExpiryPlanTest {
     private static final long NEVER = ExpiryPlan.NEVER;
@@ -99,5 +101,48 @@ class ExpiryPlanTest {
                 .isEqualTo(10);
         assertThat(new TierCoverage(RemoteSegments.EMPTY, cut, 0, 20, 30).firstRemoteOffset())
                 .isEqualTo(20);
+    }
+
+    @Test
+    void limitOfZeroExpiresEveryTieredSegment() {
+        RemoteSegments segments = of(segment(0, 9), segment(10, 19));
+
+        assertThat(plan(segments, 0, 0, -1, 19).startOffset()).isEqualTo(20);
+        assertThat(plan(segments, 0, -1, 0, 19).startOffset()).isEqualTo(20);
+    }
+
+    @Test
+    void recentCopyOfOldRecordsExpiresByTheirTimestamps() {
+        RemoteSegment recent = segment(0, 9).withState(SegmentState.COPY_FINISHED, 1, 500);
+
+        assertThat(plan(of(recent), 0, 100, -1, 109).startOffset()).isEqualTo(10);
+    }
+
+    /// The segment was copied at time 500.
+    @ParameterizedTest
+    @CsvSource({"9, 100, 109", "0, 100, 100", "-1, 100, 600", "9, 0, 9"})
+    void segmentIsAsOldAsItsCopyOnlyWithoutTimestamps(
+            long maxTimestampMs, long retentionMs, long expiryMs) {
+        RemoteSegment copy =
+                segment(0, maxTimestampMs).withState(SegmentState.COPY_FINISHED, 1, 500);
+
+        assertThat(ExpiryPlan.expiryMs(copy, retentionMs)).isEqualTo(expiryMs);
+    }
+
+    @Test
+    void nextExpirySizeIsAlwaysAboveTheCurrentSize() {
+        RemoteSegments segments = of(segment(0, 9), segment(10, 19), segment(20, 29));
+
+        for (long untieredBytes = 0; untieredBytes < 50; untieredBytes++) {
+            assertThat(plan(segments, untieredBytes, -1, 35, 0).nextExpiryBytes())
+                    .isGreaterThan(untieredBytes);
+        }
+    }
+
+    @Test
+    void doesNotCountASegmentThatOverlapsByOneOffset() {
+        RemoteSegments segments = of(segment(0, 9), segment(10, 20), segment(20, 29));
+
+        assertThat(plan(segments, 0, -1, 21, 0).startOffset()).isZero();
     }
 }

@@ -60,4 +60,12 @@ class RemoteEpochsTest {
                 .containsExactly(new EpochEntry(2, 3), LOCAL);
         assertThat(extend(TestSegments.of(segment(0, 1), partial))).containsExactly(late, LOCAL);
     }
+
+    @Test
+    void leavesEpochsThatReachTheLogStartAlone() {
+        LeaderEpochs known = LeaderEpochs.of(List.of(LOCAL));
+        var log = new TierCoverage(TestSegments.of(segment(10, 2)), known, 20, 20, 30);
+
+        assertThat(RemoteEpochs.extend(log)).isSameAs(known);
+    }
 }

@@ -123,4 +123,25 @@ class RemoteSegmentsTest {
         }
         assertThat(next).isEqualTo(1_000_000);
     }
+
+    @Test
+    void prefersACompleteSegmentAfterAGapWhicheverEndsFirst() {
+        RemoteSegment diverged = segment(100, 199);
+        RemoteSegment shorter = segment(100, 149);
+        RemoteSegment longer = segment(100, 249, epochs(100, 150).entries());
+
+        assertThat(of(diverged, shorter).containing(0, epochs(0, 150)))
+                .isEqualTo(new CountedSegment(shorter, 149));
+        assertThat(of(diverged, longer).containing(0, epochs(0, 150)))
+                .isEqualTo(new CountedSegment(longer, 249));
+    }
+
+    @Test
+    void findsTheCopiesThatTouchAnOffset() {
+        RemoteSegment before = segment(0, 19);
+        RemoteSegment after = segment(20, 29);
+
+        assertThat(of(segment(0, 18), before, after, segment(21, 29)).finishedAt(20))
+                .containsExactly(before, after);
+    }
 }
