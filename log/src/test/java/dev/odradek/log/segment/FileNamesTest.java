@@ -7,6 +7,7 @@ import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.segment.SegmentFiles.Name;
 import dev.odradek.log.segment.SegmentFiles.Suffix;
 import dev.odradek.wire.TopicPartition;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,5 +77,14 @@ final class FileNamesTest {
             })
     void rejectsOtherDirectoryNames(String name) {
         assertThat(PartitionDirectoryName.parse(name)).isNull();
+    }
+
+    @Test
+    void recognizesTheDirectoryOfAFutureLog() {
+        Path future = Path.of("/data/orders-0.0123456789abcdef0123456789abcdef-future");
+
+        assertThat(PartitionDirectoryName.isFuture(future)).isTrue();
+        assertThat(PartitionDirectoryName.isFuture(Path.of("/data/orders-0"))).isFalse();
+        assertThat(PartitionDirectoryName.isFuture(Path.of("/data/lost+found"))).isFalse();
     }
 }

@@ -2,9 +2,11 @@ package dev.odradek.log.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.segment.BatchFileScan.Header;
 import dev.odradek.log.segment.HeaderRules.GapCause;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,5 +55,39 @@ class HeaderRulesTest {
                                 20,
                                 next))
                 .isEqualTo(isWrong);
+    }
+
+    /// The checkpoint has epoch 0 from `firstOffset` on and epoch 2 from offset 10 on.
+    @ParameterizedTest
+    @CsvSource({
+        "0, 5, 3, true",
+        "0, 10, 1, false",
+        "0, 10, 3, true",
+        // The checkpoint has no epoch before the batch.
+        "5, 5, -1, true",
+        "5, 5, 0, false",
+        // The checkpoint has no epoch for the batch.
+        "5, 4, 3, false"
+    })
+    void epochIsWrongOnlyOutsideThoseAroundIt(
+            long firstOffset, long baseOffset, int epoch, boolean isWrong) {
+        var checkpoint =
+                LeaderEpochs.of(List.of(new EpochEntry(0, firstOffset), new EpochEntry(2, 10)));
+
+        assertThat(
+                        HeaderRules.hasWrongEpoch(
+                                checkpoint,
+                                baseOffset,
+                                null,
+                                new Header(baseOffset, epoch),
+                                20,
+                                new Header(20, 2)))
+                .isEqualTo(isWrong);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 5, true", "5, 261, true", "6, 261, false", "5, 5, false", "261, 5, false"})
+    void zeroedOffsetKeepsItsLowBytes(long found, long implied, boolean isZeroed) {
+        assertThat(HeaderRules.isZeroed(found, implied)).isEqualTo(isZeroed);
     }
 }
