@@ -1,6 +1,7 @@
 package dev.odradek.log.compact;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -85,5 +86,15 @@ final class OffsetMapTest {
             map.put(hashOf(1), 1);
             assertThat(map.isFull()).isTrue();
         }
+    }
+
+    @Test
+    void closeFreesTheMemory() {
+        var map = new OffsetMap(2, 1);
+
+        map.close();
+
+        assertThatThrownBy(() -> map.get(new KeyHash(1, 2)))
+                .isInstanceOf(IllegalStateException.class);
     }
 }

@@ -42,4 +42,12 @@ final class ThrottleTest {
         assertThat(throttle.transferred(500_000, 0)).isEqualTo(500);
         assertThat(throttle.transferred(500_000, 0)).isEqualTo(1_000);
     }
+
+    @Test
+    void shortPausesAccumulate() {
+        var throttle = new Throttle(1_000);
+
+        assertThat(throttle.transferred(9, 0)).isZero();
+        assertThat(throttle.transferred(1, 0)).isEqualTo(10);
+    }
 }
