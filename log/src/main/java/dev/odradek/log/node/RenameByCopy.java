@@ -41,8 +41,7 @@ final class RenameByCopy {
     synchronized void rename(Path from, Path copy, Path to) throws IOException {
         try {
             copy(from, copy);
-            // Sync the name of the copy before the intent file. Recovery takes a missing copy for a
-            // renamed one, and deletes the original.
+            // The intent file must not outlive the name of the copy in a power loss.
             disk.syncDirectory(Objects.requireNonNull(from.getParent()));
         } catch (IOException e) {
             deleteAfter(e, copy);
@@ -74,15 +73,23 @@ final class RenameByCopy {
         if (names.isEmpty()) {
             throw corrupt(intentFile, "");
         }
-        if (names.size() == 3 && disk.exists(logDirectory.resolve(names.get(1)))) {
-            disk.rename(logDirectory.resolve(names.get(1)), logDirectory.resolve(names.get(2)));
+        List<Path> paths = names.stream().map(logDirectory::resolve).toList();
+        if (paths.size() != 3 || renameCopy(paths.get(1), paths.get(2))) {
+            disk.deleteTree(paths.getFirst());
         }
-        disk.deleteTree(logDirectory.resolve(names.getFirst()));
         disk.syncDirectory(logDirectory);
         disk.delete(intentFile);
         // Make the deletion of the intent file durable. If a crash restored the file, the next
         // startup would delete any new log created under the same name.
         disk.syncDirectory(logDirectory);
+    }
+
+    /// Returns false if the copy is lost, so that the original must stay.
+    private boolean renameCopy(Path copy, Path to) throws IOException {
+        if (disk.exists(copy)) {
+            disk.rename(copy, to);
+        }
+        return disk.exists(to);
     }
 
     private static IOException corrupt(Path intentFile, String found) {

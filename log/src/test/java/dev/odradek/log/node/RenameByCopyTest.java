@@ -102,6 +102,18 @@ class RenameByCopyTest {
     }
 
     @Test
+    void keepsTheOriginalIfItsCopyIsLost() throws IOException {
+        Files.writeString(
+                directory.resolve(RenameByCopy.INTENT_FILE),
+                String.join("\n", "orders-0", COPY, String.valueOf(to.getFileName())));
+
+        new RenameByCopy(disk).finish(directory);
+
+        assertThat(disk.list(directory)).containsExactly("orders-0");
+        assertThat(content(from)).hasSize(3);
+    }
+
+    @Test
     void reportsIncompleteRename() {
         // Everything up to the write of the intent file succeeds.
         var failing = new HaltingDisk();
