@@ -212,7 +212,7 @@ final class LogEffects implements AutoCloseable {
         SnapshotDownload current = download;
         if (current != null && current.id().equals(id)) {
             download = null;
-            try {
+            try (current) {
                 current.finish();
             } catch (MetadataFileException e) {
                 if (e.getCause() instanceof UnsupportedRecordException) {

@@ -53,8 +53,14 @@ public final class SnapshotFiles {
                         id.epoch(),
                         nowMs,
                         BatchCodec.BATCH_BYTES_MAX);
-        writer.header(lastContainedLogTimestampMs, kraftVersion, voters);
-        return writer;
+        try {
+            writer.header(lastContainedLogTimestampMs, kraftVersion, voters);
+            return writer;
+        } catch (IOException e) {
+            try (writer) {
+                throw e;
+            }
+        }
     }
 
     /// Writes the snapshot at offset 0 of a dynamic quorum without data records, as releases before

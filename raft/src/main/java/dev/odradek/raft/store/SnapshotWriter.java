@@ -111,8 +111,8 @@ public final class SnapshotWriter implements AutoCloseable {
     public long finish() throws IOException {
         finishBatch();
         control(List.of(new QuorumRecord.SnapshotFooter()));
-        ended = true;
         file.force(true);
+        ended = true;
         file.close();
         disk.rename(partial, target);
         disk.syncDirectory(directoryOf(target));

@@ -4,6 +4,7 @@ import static dev.odradek.raft.store.SimulatedStore.DIRECTORY;
 import static dev.odradek.raft.store.SimulatedStore.LOG_DIR;
 import static dev.odradek.raft.store.SimulatedStore.config;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.disk.Disk;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests the writing, reading and downloading of snapshot files. No operation may leave a file
 /// open.
@@ -88,6 +90,15 @@ class SnapshotFilesTest {
             writer.append(RECORDS);
         }
 
+        assertThat(disk.peekNames(DIRECTORY)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WRITE", "FORCE"})
+    void failedSnapshotIsDeleted(DiskCall failing) {
+        disk.fail(failing, _ -> true, 1, DiskError.INPUT_OUTPUT);
+
+        assertThatIOException().isThrownBy(this::write);
         assertThat(disk.peekNames(DIRECTORY)).isEmpty();
     }
 
