@@ -454,7 +454,7 @@ final class LogLoading {
         if (recovered.truncatedBytes() > 0 && at.trust() != Trust.FLUSHED) {
             losses.onTruncated(at.partition());
         }
-        Uuid found = topicId(at, topicId != null);
+        Uuid found = topicId(at);
         if (found == null && topicId != null) {
             PartitionMetadata.write(environment.disk(), at.path(), topicId);
             found = topicId;
@@ -469,10 +469,9 @@ final class LogLoading {
     /// Reads the topic ID from `partition.metadata`. The first flush makes that file durable before
     /// any record counts as flushed.
     ///
-    /// @param isNew whether the log is being created
     /// @return null if the log has no topic ID, its creation was interrupted, or the power failed
     ///   before its first flush
-    private @Nullable Uuid topicId(LogToLoad at, boolean isNew) throws IOException {
+    private @Nullable Uuid topicId(LogToLoad at) throws IOException {
         try {
             Uuid found = PartitionMetadata.read(environment.disk(), at.path());
             return found != null ? found : restoreTopicId(at);
@@ -480,7 +479,7 @@ final class LogLoading {
             if (restoreTopicId(at) instanceof Uuid restored) {
                 return restored;
             }
-            if (at.recoveryPoint() > 0 && !isNew) {
+            if (at.recoveryPoint() > 0) {
                 throw e;
             }
             log.warn(

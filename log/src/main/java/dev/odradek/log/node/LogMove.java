@@ -11,7 +11,6 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.moment.LogMoment;
-import dev.odradek.log.segment.SegmentConfig;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
@@ -274,12 +273,6 @@ final class LogMove {
             }
             // The log start offset is inside a batch.
             beginAt(scanner.batch().baseOffset());
-        }
-        SegmentConfig segments = future.config().segments();
-        if (chunk.readableBytes() > segments.segmentBytes()) {
-            // This is a single batch that was written when `segment.bytes` was larger.
-            future.reconfigure(
-                    future.config().with(segments.withSegmentBytes(chunk.readableBytes())));
         }
         if (future.appendAsFollower(chunk) instanceof AppendOutcome.Rejected rejected) {
             original.repair().suspect(from, rejected.detail());

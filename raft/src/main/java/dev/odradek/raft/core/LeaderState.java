@@ -61,15 +61,15 @@ final class LeaderState {
 
     /// Records a fetch at `offset`. The replica has all earlier records, and has flushed them if it
     /// is a voter.
-    ///
-    /// @return whether the high watermark moved
-    boolean fetched(ReplicaKey replica, long offset, long leaderEnd, long nowMs) {
+    void fetched(ReplicaKey replica, long offset, long leaderEnd, long nowMs) {
         if (replica.id() < 0) {
-            return false;
+            return;
         }
         progress(replica).fetched(offset, leaderEnd, nowMs);
         recordContact(replica, nowMs);
-        return isVoter(replica) && maybeAdvance();
+        if (isVoter(replica)) {
+            maybeAdvance();
+        }
     }
 
     void onRequestArrived(ReplicaKey replica, long nowMs) {
