@@ -11,14 +11,24 @@ import dev.odradek.wire.metadata.FenceBrokerRecord;
 import dev.odradek.wire.metadata.PartitionRecord;
 import dev.odradek.wire.metadata.RegisterBrokerRecord;
 import dev.odradek.wire.metadata.TopicRecord;
+import dev.odradek.wire.metadata.UnregisterBrokerRecord;
 import java.util.List;
 import java.util.Objects;
 
 /// Builds metadata images for a test.
 public final class TestCluster {
-    private final MetadataCache view = new MetadataCache();
+    private final MetadataCache view;
     private ClusterImage image = ClusterImage.EMPTY;
     private long offset;
+
+    public TestCluster() {
+        this(new MetadataCache());
+    }
+
+    /// @param view receives the images
+    public TestCluster(MetadataCache view) {
+        this.view = view;
+    }
 
     public MetadataCache view() {
         return view;
@@ -39,6 +49,11 @@ public final class TestCluster {
     public TestCluster fence(int id) {
         BrokerRegistration broker = Objects.requireNonNull(image.broker(id));
         return replay(new FenceBrokerRecord().id(id).epoch(broker.epoch()));
+    }
+
+    public TestCluster unregister(int id) {
+        BrokerRegistration broker = Objects.requireNonNull(image.broker(id));
+        return replay(new UnregisterBrokerRecord().brokerId(id).brokerEpoch(broker.epoch()));
     }
 
     public TestCluster topic(String name, Uuid id) {
