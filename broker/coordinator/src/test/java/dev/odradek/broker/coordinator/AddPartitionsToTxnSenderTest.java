@@ -3,6 +3,7 @@ package dev.odradek.broker.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerEvents;
+import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
@@ -32,7 +33,8 @@ class AddPartitionsToTxnSenderTest {
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
-    private final FakePeers peers = new FakePeers(tasks.queue("loop", 1000));
+    private final TaskQueue loop = tasks.queue("loop", 1000);
+    private final FakePeers peers = new FakePeers(loop);
     private final TestCluster cluster = new TestCluster().broker(2, "PLAINTEXT");
     private final AddPartitionsToTxnSender sender =
             new AddPartitionsToTxnSender(
@@ -148,6 +150,42 @@ class AddPartitionsToTxnSenderTest {
         tasks.runDue();
 
         assertThat(a).containsExactly(Map.of(ORDERS, ErrorCode.INVALID_TXN_STATE));
+    }
+
+    @Test
+    void failsIfCoordinatorLacksTheListener() {
+        cluster.broker(2, "OTHER");
+        electCoordinator();
+
+        assertThat(submit("a", TransactionSupport.SUPPORTS_ABORTABLE))
+                .containsExactly(Map.of(ORDERS, ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    }
+
+    @Test
+    void failsTransactionThatTheResponseOmits() {
+        electCoordinator();
+        var a = submit("a", TransactionSupport.SUPPORTS_ABORTABLE);
+        tasks.runDue();
+        peers.last().negotiateVersions(5, Apis.ADD_PARTITIONS_TO_TXN);
+        peers.last().respond(next(), new AddPartitionsToTxnResponse());
+        tasks.runDue();
+
+        assertThat(a).containsExactly(Map.of(ORDERS, ErrorCode.NETWORK_EXCEPTION));
+    }
+
+    @Test
+    void fullLoopRejectsNewRequestsButSendsThoseThatItHasAccepted() {
+        electCoordinator();
+        submit("accepted", TransactionSupport.SUPPORTS_ABORTABLE);
+        for (int i = 0; i < 1000; i++) {
+            loop.execute(() -> {});
+        }
+
+        assertThat(submit("rejected", TransactionSupport.SUPPORTS_ABORTABLE))
+                .containsExactly(Map.of(ORDERS, ErrorCode.NETWORK_EXCEPTION));
+        tasks.runDue();
+        peers.last().negotiateVersions(5, Apis.ADD_PARTITIONS_TO_TXN);
+        assertThat(ids(next().read(Apis.ADD_PARTITIONS_TO_TXN))).containsExactly("accepted");
     }
 
     @Test

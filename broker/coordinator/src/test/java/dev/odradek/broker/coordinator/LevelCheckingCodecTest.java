@@ -8,6 +8,7 @@ import dev.odradek.broker.coordinator.CoordinatorRecordLevels.Level;
 import dev.odradek.groups.GroupRecordCodec;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.EncodedRecord;
+import dev.odradek.metadata.FeaturesImage;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -32,6 +33,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class LevelCheckingCodecTest {
@@ -68,6 +70,38 @@ class LevelCheckingCodecTest {
                         .isTrue();
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ConsumerGroup, group.version", "Share, share.version", "Streams, streams.version"})
+    void everyRecordOfAGroupTypeRequiresItsFeature(String prefix, String feature) throws Exception {
+        for (String name : valueNames().filter(each -> each.startsWith(prefix)).toList()) {
+            var record = CoordinatorRecord.tombstone(create(name.replace("Value", "Key")));
+
+            assertThat(CoordinatorRecordLevels.requiredBy(record))
+                    .as(name)
+                    .isEqualTo(new Level(feature, 1));
+        }
+    }
+
+    @Test
+    void metadataVersionIsFinalizedFromItsOwnLevelOn() {
+        FeaturesImage features = TestFeatures.formattedAt(MetadataVersion.V3_9_IV0);
+        int level = MetadataVersion.V3_9_IV0.level();
+
+        assertThat(new Level(MetadataVersion.FEATURE_NAME, level).isFinalizedIn(features)).isTrue();
+        assertThat(new Level(MetadataVersion.FEATURE_NAME, level + 1).isFinalizedIn(features))
+                .isFalse();
+    }
+
+    @Test
+    void valueVersionWithoutALevelIsABug() {
+        var record =
+                CoordinatorRecord.of(
+                        new ConsumerGroupMetadataKey(), new ConsumerGroupMetadataValue(), 1);
+
+        assertThatThrownBy(() -> CoordinatorRecordLevels.requiredBy(record))
+                .hasMessageStartingWith("No feature level is known for version 1");
     }
 
     @Test

@@ -151,6 +151,13 @@ class MarkerSenderTest {
     }
 
     @Test
+    void failsLocalMarkerDuringShutdown() {
+        peers.loops().getFirst().close();
+
+        assertThat(write(9, partition(0))).containsEntry(partition(0), ErrorCode.NETWORK_EXCEPTION);
+    }
+
+    @Test
     void sendsEachLeaderItsOwnMarkers() {
         var results = write(9, partition(0), partition(1));
         assertThat(results).containsOnlyKeys(partition(0));

@@ -1,5 +1,6 @@
 package dev.odradek.broker.coordinator;
 
+import dev.odradek.broker.coordinator.CoordinatorLog.AppendResult;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.metadata.FeaturesImage;
 import dev.odradek.wire.ErrorCode;
@@ -30,6 +31,7 @@ final class MemoryLog implements CoordinatorLog {
     private @Nullable ErrorCode rejection;
     private @Nullable Error nextFailure;
     private boolean misreportsNextAppend;
+    private boolean isStalled;
 
     MemoryLog(int partition, int leaderEpoch) {
         this.partition = partition;
@@ -87,6 +89,10 @@ final class MemoryLog implements CoordinatorLog {
         misreportsNextAppend = true;
     }
 
+    void stall() {
+        isStalled = true;
+    }
+
     MemoryLog maxBatchBytes(int value) {
         batchBytesMax = value;
         return this;
@@ -124,7 +130,7 @@ final class MemoryLog implements CoordinatorLog {
 
     @Override
     public boolean isStalled() {
-        return false;
+        return isStalled;
     }
 
     @Override

@@ -61,6 +61,38 @@ class ShardTimersTest {
     }
 
     @Test
+    void postponesToTheSameDeadline() {
+        timers.schedule(KEY, 100);
+
+        assertThat(timers.postpone(KEY, 100)).isTrue();
+    }
+
+    @Test
+    void timerSurvivesTheCleanupOfManyCanceledOnes() {
+        timers.schedule(KEY, 100);
+        for (int i = 0; i < 2_000; i++) {
+            timers.schedule(new Named("canceled"), 50);
+            timers.cancel(new Named("canceled"));
+        }
+
+        tasks.runForMs(100);
+
+        assertThat(fired).containsExactly(KEY);
+    }
+
+    @Test
+    void cancelingAllTimersLeavesNoTaskAndNothingToPostpone() {
+        timers.schedule(KEY, 100);
+        timers.schedule(new Named("earlier"), 50);
+
+        timers.cancelAll();
+        tasks.runForMs(100);
+
+        assertThat(tasks.steps()).isZero();
+        assertThat(timers.postpone(KEY, 100)).isFalse();
+    }
+
+    @Test
     void onlyScheduleMovesDeadlineEarlier() {
         timers.schedule(KEY, 100);
         assertThat(timers.postpone(KEY, 50)).isFalse();

@@ -24,6 +24,9 @@ import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.OffsetCommitRequest;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import dev.odradek.wire.metadata.PartitionRecord;
 import dev.odradek.wire.metadata.RemoveTopicRecord;
@@ -102,6 +105,28 @@ class CoordinatorElectionsTest {
         publish(new RemoveTopicRecord().topicId(TOPIC_ID));
 
         assertThat(groups.partitions()).isEmpty();
+    }
+
+    @Test
+    void deletesTheCommittedOffsetsOfADeletedTopic() {
+        var orders = new Uuid(5, 6);
+        publish(new TopicRecord().name("orders").topicId(orders));
+        var topic =
+                new OffsetCommitRequest.OffsetCommitRequestTopic()
+                        .name("orders")
+                        .partitions(
+                                List.of(new OffsetCommitRequest.OffsetCommitRequestPartition()));
+        groups.submitLocal(
+                Apis.OFFSET_COMMIT,
+                9,
+                new OffsetCommitRequest().groupId("g").topics(List.of(topic)),
+                _ -> {});
+        tasks.runDue();
+        assertThat(partition.log().logEndOffset()).isOne();
+
+        publish(new RemoveTopicRecord().topicId(orders));
+
+        assertThat(partition.log().logEndOffset()).as("the offset and its tombstone").isEqualTo(2);
     }
 
     @Test
