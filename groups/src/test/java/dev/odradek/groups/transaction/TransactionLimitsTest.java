@@ -110,7 +110,7 @@ class TransactionLimitsTest {
     @ParameterizedTest
     @CsvSource({"0, TRANSACTIONAL_ID_NOT_FOUND", "1, NONE"})
     void expiresAnIdThatHasBeenIdleForExactlyTheExpirationTime(
-            int initializedAtMs, ErrorCode error) {
+            long initializedAtMs, ErrorCode error) {
         scenario.advance(initializedAtMs);
         scenario.init();
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Which requests a coordinator rejects, and which of the rejections it first confirms with a
-/// write. The transactional ID belongs to producer 7 in epoch 5, which has replaced producer 6.
+/// The rejections of a coordinator, some of which it first confirms with a write. The transactional
+/// ID belongs to producer 7 in epoch 5, which has replaced producer 6.
 class TransactionRejectionTest {
     private static final Producer CURRENT = new Producer(7, 5);
 

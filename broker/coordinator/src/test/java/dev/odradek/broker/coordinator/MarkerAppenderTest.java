@@ -3,6 +3,7 @@ package dev.odradek.broker.coordinator;
 import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 import static dev.odradek.broker.partition.TestLogs.registration;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
@@ -148,7 +149,7 @@ class MarkerAppenderTest {
                 () -> abandon.set(appender.appendResolved(loop, ABORT, partition, results::add)));
         tasks.runForMs(100);
 
-        loop.execute(abandon.get());
+        loop.execute(requireNonNull(abandon.get()));
         tasks.runForMs(DiskThresholds.STALL_MS + 2_000);
         device.resume();
         tasks.runForMs(5_000);

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What [HangingRules] conclude from the coordinator's log. See [RulesScenario] for the epochs.
+/// The verdicts that [HangingRules] reach from the coordinator's log. See [RulesScenario] for the
+/// epochs.
 class CoordinatorVerdictTest {
     private final RulesScenario given = new RulesScenario();
 

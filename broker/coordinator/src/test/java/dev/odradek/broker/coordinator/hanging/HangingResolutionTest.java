@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// How a leader ends a transaction that was open in producer epoch 5 when it took over.
+/// The resolution of a transaction that was open in producer epoch 5 when its leader took over.
 class HangingResolutionTest {
     @AutoClose private final MonitoredBroker broker = new MonitoredBroker();
     private final ClusterAfterLoss cluster = broker.cluster;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// When open transactions are checked, and when they are reported to the operator.
+/// The schedule of the checks of open transactions, and of their reports to the operator.
 class HangingTransactionMonitorTest {
     @AutoClose private final MonitoredBroker broker = new MonitoredBroker();
     private final ClusterAfterLoss cluster = broker.cluster;

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What [HangingRules] conclude from the markers in other partitions. See [RulesScenario] for the
-/// epochs.
+/// The verdicts that [HangingRules] reach from the markers in other partitions. See [RulesScenario]
+/// for the epochs.
 class MarkerVerdictTest {
     private final RulesScenario given = new RulesScenario();
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What is read from the logs about a transaction that is open in producer epoch 5.
+/// The evidence that the logs give about a transaction that is open in producer epoch 5.
 ///
 /// The coordinator has assigned that epoch at 500,000 ms. With the allowance for clock skew, the
 /// transaction's marker cannot be older than 499,000 ms.
