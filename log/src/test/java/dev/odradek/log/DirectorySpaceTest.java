@@ -1,0 +1,70 @@
+package dev.odradek.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.sim.DiskCall;
+import dev.odradek.sim.DiskError;
+import dev.odradek.sim.MetadataOrder;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimDisk;
+import dev.odradek.sim.SimTasks;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Tests the measurement of a log directory's space, and when the directory counts as full.
+final class DirectorySpaceTest {
+    private static final Path PATH = Path.of("/");
+
+    private final SimClock clock = new SimClock();
+    private final SimDisk disk =
+            new SimDisk(new SplittableRandom(1), clock, MetadataOrder.JOURNALLED);
+    private final DirectoryHealth health = new DirectoryHealth(clock, disk.mount(), PATH, PATH);
+
+    @AutoClose
+    private final DirectorySpace space =
+            new DirectorySpace(
+                    clock, disk.mount(), new SimTasks(clock, new SplittableRandom(1)), PATH);
+
+    @Test
+    void measuresAgainAtEachCall() {
+        disk.capacityBytes(1_000);
+        assertThat(space.get()).isEqualTo(new DiskSpace(1_000, 1_000));
+
+        disk.volumeOf(PATH).addForeignBytes(400);
+        assertThat(space.volume()).isEqualTo(new DiskVolume(1_000, 600, 0, 0));
+    }
+
+    @Test
+    void onlyAFailedMeasurementIsUnknown() {
+        disk.capacityBytes(0);
+        assertThat(space.get().isKnown()).isTrue();
+        assertThat(space.volume().isKnown()).isTrue();
+
+        disk.fail(DiskCall.LOOK, _ -> true, 1, DiskError.INPUT_OUTPUT);
+        assertThat(space.volume().isKnown()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, -1, true", "1000, 9, true", "1000, 10, false"})
+    void fullDirectoryLacksSpaceUntilOnePercentIsFree(long total, long usable, boolean lacks) {
+        health.markFull("append");
+
+        assertThat(health.lacksSpace(() -> new DiskSpace(total, usable))).isEqualTo(lacks);
+    }
+
+    @Test
+    void stalledDirectoryReportsItsFailureWithoutIo() {
+        var reasons = new ArrayList<String>();
+        health.onFailure(reasons::add);
+
+        health.failStalled("no response");
+
+        assertThat(reasons).containsExactly("no response");
+        assertThat(disk.calls()).isZero();
+    }
+}

@@ -1,0 +1,285 @@
+package dev.odradek.log;
+
+import static dev.odradek.log.Batches.batch;
+import static dev.odradek.log.SimulatedLog.BATCH_BYTES;
+import static dev.odradek.log.SimulatedLog.batches;
+import static dev.odradek.log.SimulatedLog.timestampOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.base.check.Moment;
+import dev.odradek.base.disk.ResidentReads;
+import dev.odradek.log.moment.LogMoment;
+import dev.odradek.log.segment.DamagedRange;
+import dev.odradek.sim.DiskCall;
+import dev.odradek.sim.DiskError;
+import dev.odradek.wire.record.BatchLayout;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests where a read ends, what it remembers for the next one, and how it meets damage.
+final class LogReaderTest {
+    private static final int ALL = Integer.MAX_VALUE;
+
+    @AutoClose private final SimulatedLog orders = new SimulatedLog();
+    private final SimulatedLogFiles files = orders.files;
+    private final PartitionLog log = orders.log;
+
+    private void assertMeetsDamage(long offset, ReadBound bound) {
+        assertThatThrownBy(() -> orders.read(offset, ALL, bound))
+                .isInstanceOfSatisfying(
+                        LogFailureException.class,
+                        failure -> assertThat(failure.isDamage()).isTrue());
+        assertThat(orders.workers.damageReports).isPositive();
+        assertThat(log.failure()).isNull();
+    }
+
+    @Test
+    void knowsTheNextOffsetOnlyAtTheLogEnd() {
+        orders.appendSegments(2, 2);
+
+        assertThat(orders.read(2, ALL, ReadBound.LOG_END).nextOffset()).isEqualTo(4);
+        assertThat(
+                        List.of(
+                                orders.read(0, ALL, ReadBound.LOG_END),
+                                orders.read(2, BATCH_BYTES, ReadBound.LOG_END),
+                                orders.read(2, ALL, ReadBound.HIGH_WATERMARK)))
+                .map(LogSlice::nextOffset)
+                .containsOnly(LogSlice.UNKNOWN_OFFSET);
+    }
+
+    @Test
+    void readerAtTheTailNeedsNoLookup() {
+        orders.append(2);
+        orders.read(0, ALL, ReadBound.HIGH_WATERMARK);
+        orders.append(2);
+
+        assertThat(
+                        files.callsOf(() -> {
+                            LogSlice slice =
+                                    orders.read(2, 2 * BATCH_BYTES, ReadBound.HIGH_WATERMARK);
+                            assertThat(List.of(slice.position(), slice.sizeBytes()))
+                                    .containsOnly(2 * BATCH_BYTES);
+                        }))
+                .isEmpty();
+        assertThat(orders.workers.reportedReads).containsExactly(0L);
+    }
+
+    @Test
+    void readerAtTheTailGetsWhatFits() {
+        orders.append(2);
+        orders.read(0, ALL, ReadBound.HIGH_WATERMARK);
+        orders.append(2);
+
+        assertThat(orders.read(2, BATCH_BYTES, ReadBound.HIGH_WATERMARK).sizeBytes())
+                .isEqualTo(BATCH_BYTES);
+    }
+
+    @Test
+    void readerAtTheTailFollowsARoll() {
+        orders.append(2);
+        orders.read(0, ALL, ReadBound.LOG_END);
+        orders.appendSegments(3);
+
+        assertThat(orders.read(2, ALL, ReadBound.LOG_END).sizeBytes()).isEqualTo(3 * BATCH_BYTES);
+    }
+
+    @Test
+    void readersShareTheLookupOfTheHighWatermark() {
+        log.appendAsFollower(batches(0, 1, 2, 3));
+        log.highWatermark(3);
+        Supplier<List<String>> read =
+                () -> files.callsOf(() -> orders.read(1, BATCH_BYTES, ReadBound.HIGH_WATERMARK));
+
+        int firstCalls = read.get().size();
+
+        assertThat(read.get()).hasSizeLessThan(firstCalls);
+    }
+
+    @Test
+    void truncationForgetsThePositionsOfEarlierReads() {
+        orders.append(2);
+        var before = (LogSlice) log.read(0, ALL, ReadBound.LOG_END, true);
+        log.truncateTo(1);
+        orders.append(batch().offset(1).epoch(0).of("a longer value"));
+        orders.append(1);
+
+        assertThat(before.isTruncated()).isTrue();
+        before.release();
+        assertThat(orders.read(2, ALL, ReadBound.LOG_END).sizeBytes()).isEqualTo(BATCH_BYTES);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TRUNCATION_BEGUN", "TRUNCATION_REMOVED_SEGMENT"})
+    void truncationInvalidatesSlicesBeforeAndAfterItsChanges(LogMoment when) {
+        orders.appendSegments(3, 1);
+        var earlier = (LogSlice) log.read(0, ALL, ReadBound.LOG_END, true);
+        var concurrent = new ArrayList<LogSlice>();
+
+        try (var _ =
+                Moment.observe(moment -> {
+                    if (moment.equals(when)) {
+                        assertThat(earlier.isTruncated()).isTrue();
+                        concurrent.add(orders.read(0, ALL, ReadBound.LOG_END));
+                    }
+                })) {
+            log.truncateTo(1);
+        }
+
+        assertThat(concurrent).singleElement().matches(LogSlice::isTruncated);
+        earlier.release();
+    }
+
+    @Test
+    void copiesIntoABufferOfSeveralParts() throws IOException {
+        orders.append(3);
+        ByteBuf target =
+                Unpooled.wrappedBuffer(new byte[BATCH_BYTES + 1], new byte[2 * BATCH_BYTES])
+                        .clear();
+        var slice = (LogSlice) log.read(0, ALL, ReadBound.LOG_END, true);
+
+        slice.readInto(target);
+        slice.release();
+
+        assertThat(target).isEqualTo(batches(0, 1, 2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // From the start of a segment, as a copy of committed records, and to the end of a segment.
+        "0, HIGH_WATERMARK, false",
+        "1, LOG_END, false",
+        "1, HIGH_WATERMARK, true"
+    })
+    void endsBeforeADamagedBaseOffset(long offset, ReadBound bound, boolean isClosed)
+            throws IOException {
+        orders.append(6);
+        if (isClosed) {
+            orders.appendSegments(1);
+        }
+        files.corruptByte(4, 6);
+
+        LogSlice slice = orders.read(offset, ALL, bound);
+
+        assertThat(slice.position() + slice.sizeBytes()).isEqualTo(4 * BATCH_BYTES);
+    }
+
+    @Test
+    void readAtAWrongLastBaseOffsetFails() throws IOException {
+        orders.append(2);
+        files.corruptByte(1, 6);
+
+        assertMeetsDamage(1, ReadBound.HIGH_WATERMARK);
+    }
+
+    @Test
+    void doesNotSkipTheLostEndOfASegment() throws IOException {
+        orders.appendSegments(4, 1);
+        files.shorten("0.log", 2 * BATCH_BYTES);
+
+        assertMeetsDamage(3, ReadBound.LOG_END);
+    }
+
+    @Test
+    void locatedDamageEndsReadsEvenIfItHoldsTheHighWatermark() throws IOException {
+        log.appendAsFollower(batches(0, 1, 2, 3, 4));
+        log.highWatermark(3);
+        files.corruptByte(3, BatchLayout.MAGIC_AT);
+        files.corrupt(2);
+        DamagedRange range = orders.locateDamage(2).ranges().getFirst();
+
+        assertThat(orders.read(0, ALL, ReadBound.HIGH_WATERMARK).sizeBytes())
+                .isEqualTo(2 * BATCH_BYTES);
+        assertThat(orders.read(0, ALL, ReadBound.LOG_END).nextOffset())
+                .isEqualTo(LogSlice.UNKNOWN_OFFSET);
+        assertThatThrownBy(() -> orders.read(2, ALL, ReadBound.LOG_END))
+                .isInstanceOfSatisfying(
+                        LogFailureException.class,
+                        failure -> assertThat(failure.damagedRange()).isEqualTo(range));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void missingFileIsASuspicionButAReadErrorIsNot(boolean isMissing) throws IOException {
+        orders.appendSegments(2, 1);
+        orders.handles.close();
+        if (isMissing) {
+            files.delete("0.log");
+        } else {
+            files.fail(DiskCall.READ, "0.log", DiskError.INPUT_OUTPUT);
+        }
+
+        assertThatThrownBy(() -> orders.read(0, ALL, ReadBound.LOG_END))
+                .isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(
+                        () -> {
+                            files.delete("0.log");
+                            orders.handles.close();
+                            log.offsetForTimestamp(0);
+                        })
+                .isInstanceOf(LogFailureException.class);
+
+        assertThat(log.isDamaged()).isEqualTo(isMissing);
+        assertThat(log.failure() == null).isEqualTo(isMissing);
+    }
+
+    @Test
+    void readThatATruncationOvertakesIsRepeated() {
+        orders.append(4);
+        files.before(DiskCall.READ, "0.log", () -> log.truncateTo(1));
+
+        assertThat(log.read(3, ALL, ReadBound.LOG_END, true))
+                .isEqualTo(new LogRead.OutOfRange(0, 1));
+        assertThat(log.isDamaged()).isFalse();
+    }
+
+    @Test
+    void eventLoopDoesNotWaitForAChangeOfTheSegments() {
+        orders.appendSegments(1, 1);
+        var completed = new ArrayList<Boolean>();
+        List<Runnable> reads =
+                List.of(
+                        () -> orders.read(1, ALL, ReadBound.LOG_END),
+                        () -> log.offsetForTimestamp(timestampOf(1)));
+
+        try (var _ =
+                Moment.observe(moment -> {
+                    if (moment.equals(LogMoment.TRUNCATION_REMOVED_SEGMENT)) {
+                        reads.forEach(read ->
+                                completed.add(
+                                        SimulatedLog.onOtherThread(
+                                                () -> ResidentReads.attempt(read))));
+                    }
+                })) {
+            log.truncateTo(0);
+        }
+
+        assertThat(completed).containsExactly(false, false);
+    }
+
+    @Test
+    void searchForAbortsIsRepeatedIfAnIndexDisappears() throws IOException {
+        var script = new LogScript(orders).append("t1 a1 / t1 a1 / d");
+        orders.restart();
+        orders.handles.close();
+        files.before(
+                DiskCall.OPEN,
+                "0.txnindex",
+                () -> {
+                    orders.log.deleteRecordsBefore(2);
+                    orders.log.maintenance().applyRetention();
+                });
+
+        assertThat(script.aborted()).containsExactly("2-3");
+    }
+}
