@@ -207,6 +207,8 @@ final class LogAppender {
         state.end = new End(state.end.offset(), segment, 0);
         producers.endOffset(baseOffset);
         try {
+            // No snapshot is written below the offset of the latest one.
+            producers.deleteSnapshotsAfter(baseOffset);
             new RemovedSegments(state).remove(List.of(unused));
             LoopGuard.allowingForce(() -> environment.disk().syncDirectory(state.directory));
         } catch (IOException e) {

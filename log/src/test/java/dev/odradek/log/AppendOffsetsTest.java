@@ -149,8 +149,7 @@ final class AppendOffsetsTest {
         assertThat(log.activeSegmentBaseOffset()).isEqualTo(segmentBaseOffset);
     }
 
-    @Test
-    void replacesTheSegmentOfAFailedAppendAfterAnOversizedGap() {
+    private void failAppendAfterAnOversizedGap() {
         orders.append(1);
         orders.flushAndCheckpoint();
         files.before(
@@ -160,6 +159,11 @@ final class AppendOffsetsTest {
         orders.disk.capacityBytes(Long.MAX_VALUE);
         orders.advanceMs(100);
         orders.runTasks();
+    }
+
+    @Test
+    void replacesTheSegmentOfAFailedAppendAfterAnOversizedGap() {
+        failAppendAfterAnOversizedGap();
         var rolls = new AtomicInteger();
         log.tiering().onRoll(rolls::incrementAndGet);
 
@@ -171,6 +175,17 @@ final class AppendOffsetsTest {
         assertThat(files.unsyncedNames()).noneMatch(name -> name.endsWith(".log"));
         orders.runTasks();
         assertThat(rolls).hasValue(1);
+    }
+
+    @Test
+    void producersAfterAReplacedSegmentSurviveARestart() throws IOException {
+        failAppendAfterAnOversizedGap();
+        orders.append(batch().offset(1).epoch(0).producer(7, 0, 0).of("a"));
+
+        orders.restart();
+
+        assertThat(orders.log.hasProducer(7)).isTrue();
+        assertThat(files.names()).contains("1.snapshot", "2.snapshot");
     }
 
     @Test
