@@ -33,10 +33,10 @@ final class DirectorySpaceTest {
     @Test
     void measuresAgainAtEachCall() {
         disk.capacityBytes(1_000);
-        assertThat(space.get()).isEqualTo(new DiskSpace(1_000, 1_000));
+        assertThat(space.volume()).isEqualTo(new DiskVolume(1_000, 1_000, 0, 0));
 
         disk.volumeOf(PATH).addForeignBytes(400);
-        assertThat(space.volume()).isEqualTo(new DiskVolume(1_000, 600, 0, 0));
+        assertThat(space.get()).isEqualTo(new DiskSpace(1_000, 600));
     }
 
     @Test

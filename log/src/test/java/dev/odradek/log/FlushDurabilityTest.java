@@ -6,17 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.odradek.base.check.Moment;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +86,46 @@ final class FlushDurabilityTest {
 
         assertThat(files.unsynced()).doesNotContain("0.log", "1.log");
         assertThat(files.namesWith("rolled")).isEmpty();
+    }
+
+    @Test
+    void emptyFirstSegmentIsDurableBeforeTheSecondExists() {
+        orders.compact();
+
+        maintenance().skipTo(5);
+
+        assertThat(files.unsyncedNames()).doesNotContain("0.log");
+    }
+
+    @Test
+    void truncationDoesNotWaitForAFlushInProgress() throws IOException {
+        orders.appendSegments(2, 2);
+        orders.killAndRestart();
+        var isFirst = new AtomicBoolean(true);
+
+        try (var _ =
+                Moment.observe(moment -> {
+                    if (moment.equals(LogMoment.INHERITED_WRITES_REPEATING)
+                            && isFirst.getAndSet(false)) {
+                        SimulatedLog.onOtherThread(() -> orders.log.truncateTo(1));
+                    }
+                })) {
+            maintenance().flush();
+        }
+
+        assertThat(orders.log.recoveryPoint()).isEqualTo(1);
+    }
+
+    @Test
+    void failedRewriteReleasesItsFile() throws IOException {
+        orders.append(2);
+        orders.killAndRestart();
+        files.fail(DiskCall.WRITE, "0.log", DiskError.INPUT_OUTPUT);
+
+        assertThatThrownBy(maintenance()::flush).isInstanceOf(LogFailureException.class);
+
+        orders.handles.close();
+        assertThat(orders.disk.openFiles()).isEmpty();
     }
 
     @Test

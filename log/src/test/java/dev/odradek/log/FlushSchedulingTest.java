@@ -201,4 +201,22 @@ final class FlushSchedulingTest {
         orders.restart();
         assertThat(orders.log.maintenance().unflushedBytes()).isZero();
     }
+
+    @Test
+    void requiredFlushIsRepeatedAfterAnUnexpectedException() {
+        requireFlushOfEveryAppend();
+        orders.append(1);
+        files.before(
+                DiskCall.FORCE,
+                "0.log",
+                () -> {
+                    throw new IllegalStateException("a bug");
+                });
+        assertThatThrownBy(orders::runTasks).hasMessage("a bug");
+        orders.append(1);
+
+        orders.runTasks();
+
+        assertThat(wakeUps).containsExactly(2L);
+    }
 }

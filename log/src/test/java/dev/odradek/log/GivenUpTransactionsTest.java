@@ -56,6 +56,7 @@ final class GivenUpTransactionsTest {
     @ParameterizedTest
     @CsvSource({
         "t1 !c1 d,         t1 a1 d",
+        "t1 t2 !c2 d,      t1 t2 a2 d",
         "t1 !d d,          t1 - d",
         "t1 !d / d,        t1 - / d",
         "t1 !d !d d,       t1 a1 - d",

@@ -11,6 +11,7 @@ import dev.odradek.base.check.Moment;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.log.moment.LogMoment;
 import dev.odradek.log.segment.DamagedRange;
+import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.wire.record.BatchLayout;
@@ -191,6 +192,41 @@ final class LogReaderTest {
     }
 
     @Test
+    void indexShowsThatASegmentWasShortenedBeforeTheStartup() throws IOException {
+        orders.appendSegments(4, 1);
+        orders.restart();
+        files.shorten("0.log", 3 * BATCH_BYTES);
+        files.shorten("0.index", 0);
+        files.delete(SegmentFiles.INVENTORY);
+        orders.restart();
+
+        assertMeetsDamage(3, ReadBound.LOG_END);
+    }
+
+    @Test
+    void readCrossesAGapAtTheEndOfASegment() {
+        orders.append(2);
+        log.maintenance().skipTo(5);
+        log.appendAsFollower(batches(5, 6));
+        log.highWatermark(3);
+
+        assertThat(orders.read(0, ALL, ReadBound.HIGH_WATERMARK).sizeBytes())
+                .isEqualTo(2 * BATCH_BYTES);
+        assertThat(orders.read(2, ALL, ReadBound.HIGH_WATERMARK).isGap()).isTrue();
+        assertThat(orders.read(2, ALL, ReadBound.LOG_END).segmentBaseOffset()).isEqualTo(5);
+    }
+
+    @Test
+    void readWithoutRoomForABatchReportsTheAvailableBytes() {
+        orders.append(2);
+
+        LogSlice slice = orders.read(0, BATCH_BYTES - 1, ReadBound.LOG_END);
+
+        assertThat(slice.isEmpty()).isTrue();
+        assertThat(slice.availableBytes()).isEqualTo(2 * BATCH_BYTES);
+    }
+
+    @Test
     void locatedDamageEndsReadsEvenIfItHoldsTheHighWatermark() throws IOException {
         log.appendAsFollower(batches(0, 1, 2, 3, 4));
         log.highWatermark(3);
@@ -220,13 +256,6 @@ final class LogReaderTest {
         }
 
         assertThatThrownBy(() -> orders.read(0, ALL, ReadBound.LOG_END))
-                .isInstanceOf(LogFailureException.class);
-        assertThatThrownBy(
-                        () -> {
-                            files.delete("0.log");
-                            orders.handles.close();
-                            log.offsetForTimestamp(0);
-                        })
                 .isInstanceOf(LogFailureException.class);
 
         assertThat(log.isDamaged()).isEqualTo(isMissing);

@@ -26,7 +26,7 @@ final class LogStartCheckpointTest {
     private final SimulatedLog.StoredOffsets checkpoints = orders.checkpoints;
 
     @BeforeEach
-    void deleteTheFirstRecords() {
+    void appendOneSegmentPerEpoch() {
         for (int epoch = 0; epoch < 3; epoch++) {
             log.assignEpoch(epoch, log.logEndOffset());
             orders.appendSegments(3);

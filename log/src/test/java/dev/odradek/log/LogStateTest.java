@@ -107,8 +107,10 @@ final class LogStateTest {
 
     @Test
     void loadedLogCountsItsProducersBeforeAnyRequest() throws IOException {
-        new LogScript(orders).append("t1");
-        log.deleteRecordsBefore(1);
+        log.reconfigure(log.config().with(SimulatedLog.TIERED));
+        new LogScript(orders).append("t1 c1 /");
+        log.tiering().tieredUpTo(1);
+        log.maintenance().applyRetention();
 
         orders.restart();
 

@@ -18,6 +18,7 @@ import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.sim.SimVolume;
+import dev.odradek.wire.record.BatchLayout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -377,5 +378,24 @@ final class LogTruncationTest {
         orders.log.maintenance().applyRetention();
 
         assertThat(orders.log.logStartOffset()).isZero();
+    }
+
+    @Test
+    void logWithOneSegmentNeedsNoInventory() {
+        orders.append(1);
+
+        log.truncateFullyAndStartAt(20);
+
+        assertThat(files.names()).doesNotContain(SegmentFiles.INVENTORY);
+    }
+
+    @Test
+    void safeEndLeavesDamageAndGapsToTheTruncation() throws IOException {
+        orders.append(3);
+        log.maintenance().skipTo(9);
+        assertThat(log.endOfBatchesBefore(5)).isEqualTo(5);
+
+        files.corruptByte(2, BatchLayout.MAGIC_AT);
+        assertThat(log.endOfBatchesBefore(2)).isEqualTo(2);
     }
 }

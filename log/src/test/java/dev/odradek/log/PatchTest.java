@@ -342,7 +342,9 @@ final class PatchTest {
         }
         orders.appendSegments(1);
         orders.flushAndCheckpoint();
-        files.corrupt(2, 3, 4);
+        for (long offset = 4; offset >= 2; offset--) {
+            files.corruptByte(offset, BatchLayout.MAGIC_AT);
+        }
         files.delete(EpochCheckpoint.FILE_NAME);
         orders.killAndRestart();
         return newPatch(2);
@@ -351,6 +353,7 @@ final class PatchTest {
     @Test
     void restoresTheEpochsThatTheDamageHasHidden() throws IOException {
         Patch patch = hideEpochs(0, 0, 0, 2, 4, 4, 5);
+        assertThat(orders.log.epochs().entries()).hasSize(3);
         add(patch, batchAt(2, 3));
         patch.clear();
 

@@ -59,6 +59,7 @@ final class ProducerRepairTest {
         "!t1 d,              d / d,             1",
         "t1 !a1 d,           / t2 a2 / t3 a3,   1",
         "t1 !c1 d / t2 a2,   / t3,              1",
+        "t1 !c1 / t2 a2 / d, d,                 1",
         // These aborts were indexed with the first offset of the earlier transaction.
         "t1 !c1 d,           / t1 a1 / d,       2",
         "t1 !c1 d,           / t1 a1,           2",

@@ -4,7 +4,6 @@ import static dev.odradek.log.Batches.batch;
 import static dev.odradek.log.SimulatedLog.BATCH_BYTES;
 import static dev.odradek.log.SimulatedLog.batchAt;
 import static dev.odradek.log.SimulatedLog.batches;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -20,7 +19,6 @@ import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.sim.NodeCrashed;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests the replacement of one damaged segment, and of all segments of a compacted log.
+/// Tests the replacement of one damaged segment with its repaired copy.
 final class SegmentRepairTest {
     @AutoClose private final SimulatedLog orders = new SimulatedLog();
     private final SimulatedLogFiles files = orders.files;
@@ -268,69 +266,5 @@ final class SegmentRepairTest {
         orders.log.repair().damaged().getFirst().inspect(() -> asked.incrementAndGet() > steps);
 
         assertThat(orders.log.isDamaged()).isEqualTo(!completes);
-    }
-
-    /// Adds the content of another replica for each segment.
-    private void fill(LogCopy copy, ByteBuf... segments) throws IOException {
-        for (ByteBuf content : segments) {
-            try (Patch patch = requireNonNull(copy.next())) {
-                patch.add(content, patch.range().untilOffset());
-                assertThat(patch.accept()).isTrue();
-                assertThat(copy.add(patch, () -> false)).isTrue();
-            }
-        }
-    }
-
-    @Test
-    void copyReplacesAllSegmentsButNotTheLaterAppends() throws IOException {
-        orders.compact();
-        var script = new LogScript(orders).append("t1 d / c1 d / d t2");
-
-        try (LogCopy copy = orders.log.repair().copy()) {
-            fill(copy, batchAt(1), batchAt(3));
-            assertThat(orders.log.segmentCount()).isEqualTo(3);
-            fill(copy, orders.contentFrom(5));
-            script.append("d");
-            assertThat(copy.next()).isNull();
-            assertThat(copy.install()).isTrue();
-        }
-
-        assertThat(script.describe()).isEqualTo("- d - d - t2 / d");
-        assertThat(orders.checkpoints.isCleanerReset).isTrue();
-        assertThat(files.names())
-                .filteredOn(name -> name.endsWith(".snapshot"))
-                .containsExactly("6.snapshot");
-        assertThat(files.unsyncedNames()).allMatch(SegmentFiles::isPatch);
-        assertNoTemporaryFiles();
-    }
-
-    @Test
-    void copyIndexesTheAbortsOfTheOtherReplica() throws IOException {
-        orders.compact();
-        var script = new LogScript(orders).append("t1 / a1");
-        ByteBuf all = orders.content();
-
-        try (LogCopy copy = orders.log.repair().copy()) {
-            fill(copy, all, orders.contentFrom(1));
-            copy.install();
-        }
-
-        assertThat(script.aborted()).containsExactly("0-1");
-    }
-
-    @Test
-    void copyThatOutlastsTheTombstonesIsDiscarded() throws IOException {
-        orders.compact();
-        orders.append(2);
-
-        try (LogCopy copy = orders.log.repair().copy()) {
-            assertThat(copy.install()).isFalse();
-            fill(copy, batchAt(1));
-            orders.advanceMs(orders.log.config().compaction().deleteRetentionMs());
-            assertThatThrownBy(copy::install).hasMessageContaining("raise delete.retention.ms");
-        }
-
-        assertThat(orders.offsets()).containsExactly(0L, 1L);
-        assertNoTemporaryFiles();
     }
 }

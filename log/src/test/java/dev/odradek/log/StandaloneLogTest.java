@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.log.checkpoint.PageCacheMark;
+import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.ProducerSettings;
 import dev.odradek.log.recover.RecoveryCheck;
@@ -104,6 +105,24 @@ final class StandaloneLogTest {
         Path snapshot = DIRECTORY.resolve("00000000000000000001.snapshot");
         assertThat(disk.durable(snapshot)).isNotEmpty().isEqualTo(disk.peek(snapshot));
         assertThat(disk.openFiles()).noneMatch(file -> file.toString().endsWith(".log"));
+    }
+
+    @Test
+    void newLogHasASegmentAndItsTopicId() throws IOException {
+        open();
+
+        assertThat(disk.peekNames(DIRECTORY)).contains("00000000000000000000.log");
+        assertThat(PartitionMetadata.read(disk.mount(), DIRECTORY)).isEqualTo(new Uuid(1, 2));
+    }
+
+    @Test
+    void cleanShutdownMakesTheRecordsDurable() throws IOException {
+        PartitionLog log = open();
+        append(log);
+
+        StandaloneLog.close(log);
+
+        assertThat(disk.durable(DIRECTORY.resolve("00000000000000000000.log"))).isNotEmpty();
     }
 
     @Test

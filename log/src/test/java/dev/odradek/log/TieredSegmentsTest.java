@@ -130,6 +130,18 @@ final class TieredSegmentsTest {
     }
 
     @Test
+    void logWithRemoteRecordsRewritesNoEpochsAfterARestart() throws IOException {
+        orders.appendSegments(3, 1);
+        tiering.tieredUpTo(2);
+        log.maintenance().applyRetention();
+
+        orders.restart();
+
+        assertThat(files.callsOf(orders.log.maintenance()::close))
+                .noneMatch(call -> call.contains(EpochCheckpoint.FILE_NAME));
+    }
+
+    @Test
     void expiryAdvancesTheStartOffsetWithoutWriting() {
         orders.appendSegments(3, 3, 1);
         log.reconfigure(
@@ -148,7 +160,7 @@ final class TieredSegmentsTest {
     }
 
     @Test
-    void expiryAppliesOnlyToATieredLogInUse() {
+    void frozenLogExpiresNothing() {
         orders.appendSegments(3, 1);
         log.reconfigure(log.config().with(new RetentionConfig(true, 0, -1, 0)));
         LogMaintenance maintenance = log.maintenance();
@@ -190,19 +202,16 @@ final class TieredSegmentsTest {
 
     @Test
     void remoteEpochsAreDurableBeforeTheSegmentThatFollowsThem() {
-        LeaderEpochs epochs = LeaderEpochs.EMPTY.assign(1, 2);
-
-        tiering.restartFrom(2, 9, epochs, new byte[0]);
-
-        assertThat(files.content(EpochCheckpoint.FILE_NAME))
-                .isEqualTo(EpochCheckpoint.encode(epochs.entries()));
+        LeaderEpochs epochs = LeaderEpochs.EMPTY.assign(1, 2).assign(3, 12);
         var written = new ArrayList<byte[]>();
         files.before(
                 DiskCall.OPEN,
                 "20.log",
                 () -> written.add(orders.disk.durable(files.path(EpochCheckpoint.FILE_NAME))));
-        tiering.restartFrom(2, 20, epochs.assign(3, 12), new byte[0]);
-        assertThat(written).containsExactly(EpochCheckpoint.encode(epochs.assign(3, 12).entries()));
+
+        tiering.restartFrom(2, 20, epochs, new byte[0]);
+
+        assertThat(written).containsExactly(EpochCheckpoint.encode(epochs.entries()));
     }
 
     @Test

@@ -5,7 +5,6 @@ import static dev.odradek.log.SimulatedLog.timestampOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.TimestampOffset;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.wire.record.BatchLayout;
@@ -40,7 +39,7 @@ final class TimestampLookupTest {
 
     @Test
     void findsARecordInABatchThatExceedsTheReadBuffer() {
-        orders.append(batch().ofSize(3, BatchFileScan.LOOKUP_CHUNK_BYTES));
+        orders.append(batch().ofSize(3, 1 << 20));
         log.deleteRecordsBefore(2);
 
         assertThat(offsetFor(0)).isEqualTo(2);
@@ -139,5 +138,14 @@ final class TimestampLookupTest {
         return log.segmentStartsBefore(SimulatedLog.START_MS + afterMs, countMax).stream()
                 .map(String::valueOf)
                 .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void lookupGivesUpIfAFileStaysMissing() throws IOException {
+        orders.append(1);
+        orders.handles.close();
+        files.delete("0.log");
+
+        assertThatThrownBy(() -> offsetFor(0)).isInstanceOf(LogFailureException.class);
     }
 }
