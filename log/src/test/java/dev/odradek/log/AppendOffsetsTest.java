@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests which offsets an append accepts, and how a log stores the gaps between them.
 final class AppendOffsetsTest {
@@ -218,6 +219,23 @@ final class AppendOffsetsTest {
 
         assertThat(catchThrowable(log::roll) != null).isEqualTo(fails);
         assertThat(log.failure() != null).isEqualTo(fails);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failedRollMustDeleteItsSegment(boolean cannotDelete) {
+        orders.append(1);
+        files.fail(DiskCall.OPEN, "1.log", DiskError.NO_SPACE);
+        if (cannotDelete) {
+            files.before(
+                    DiskCall.OPEN,
+                    "1.log",
+                    () -> files.fail(DiskCall.DELETE, "1.log", DiskError.INPUT_OUTPUT));
+        }
+
+        assertThatThrownBy(log::roll).isInstanceOf(LogFailureException.class);
+
+        assertThat(log.failure() != null).isEqualTo(cannotDelete);
     }
 
     @ParameterizedTest

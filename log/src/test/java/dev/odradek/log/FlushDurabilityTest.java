@@ -18,7 +18,9 @@ import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -114,6 +116,29 @@ final class FlushDurabilityTest {
         }
 
         assertThat(orders.log.recoveryPoint()).isEqualTo(1);
+    }
+
+    @Test
+    void concurrentFlushesShareOneSync() throws IOException {
+        orders.append(2);
+        orders.killAndRestart();
+        var isFirst = new AtomicBoolean(true);
+        var others = new ArrayList<CompletableFuture<Long>>();
+
+        try (var _ =
+                Moment.observe(_ -> {
+                    if (isFirst.getAndSet(false)) {
+                        others.add(
+                                SimulatedLog.startUntilBlocked(() -> {
+                                    maintenance().flush();
+                                    return orders.log.recoveryPoint();
+                                }));
+                    }
+                })) {
+            assertThat(files.syncsOf(maintenance()::flush)).containsOnlyOnce("FORCE 0.log");
+        }
+
+        assertThat(others.getFirst().join()).isEqualTo(2);
     }
 
     @Test
@@ -324,5 +349,15 @@ final class FlushDurabilityTest {
         orders.runTasks();
 
         assertThat(files.names()).doesNotContain(Mark.LOST_RECORDS.fileName());
+    }
+
+    @Test
+    void markThatCannotBeClearedFailsNothing() {
+        files.fail(DiskCall.DELETE, Mark.LOST_RECORDS.fileName(), DiskError.INPUT_OUTPUT);
+
+        maintenance().clearLater(Mark.LOST_RECORDS);
+        orders.runTasks();
+
+        assertThat(orders.log.failure()).isNull();
     }
 }

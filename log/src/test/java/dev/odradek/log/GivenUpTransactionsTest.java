@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.segment.DamagedSegmentException;
+import dev.odradek.wire.record.BatchLayout;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -91,6 +92,16 @@ final class GivenUpTransactionsTest {
     }
 
     @Test
+    void markerOfAnUnknownProducerMayEndAnyTransaction() throws IOException {
+        script.append("t1 !c1 d");
+        orders.flushAndCheckpoint();
+        orders.files.corruptByte(1, BatchLayout.PRODUCER_ID_AT);
+        script.replay();
+
+        assertThat(giveUp()).isEqualTo("t1 a1 d");
+    }
+
+    @Test
     void lostIndexProvesNoCommit() throws IOException {
         script.append("t2 a2 t1 !c1 d / d").damage();
         orders.files.delete("0.txnindex");
@@ -113,6 +124,14 @@ final class GivenUpTransactionsTest {
 
         assertThat(giveUp()).isEqualTo("t1 / t2 / d c1 a2 d");
         assertThat(script.aborted()).containsExactly("1-4");
+    }
+
+    @Test
+    void ownSnapshotMakesEarlierDamageIrrelevant() throws IOException {
+        script.append("t1 d / d !c1 d").damage();
+        orders.files.corrupt(0);
+
+        assertThat(giveUp()).isEqualTo("t1 d / d c1 d");
     }
 
     @Test

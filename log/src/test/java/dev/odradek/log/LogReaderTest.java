@@ -20,6 +20,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -294,6 +295,25 @@ final class LogReaderTest {
         }
 
         assertThat(completed).containsExactly(false, false);
+    }
+
+    @Test
+    void workerWaitsForAChangeOfTheSegments() {
+        orders.appendSegments(1, 1);
+        var reads = new ArrayList<CompletableFuture<LogRead>>();
+
+        try (var _ =
+                Moment.observe(moment -> {
+                    if (moment.equals(LogMoment.TRUNCATION_REMOVED_SEGMENT)) {
+                        reads.add(
+                                SimulatedLog.startUntilBlocked(
+                                        () -> log.read(1, ALL, ReadBound.LOG_END, true)));
+                    }
+                })) {
+            log.truncateTo(0);
+        }
+
+        assertThat(reads.getFirst().join()).isEqualTo(new LogRead.OutOfRange(0, 0));
     }
 
     @Test

@@ -169,6 +169,15 @@ final class LogStartCheckpointTest {
     }
 
     @Test
+    void retentionOfALocalLogWritesNoCheckpoint() {
+        log.deleteRecordsBefore(4);
+
+        log.maintenance().applyRetention();
+
+        assertThat(checkpoints.logStart).isZero();
+    }
+
+    @Test
     void truncationLowersTheMark() {
         markStartOffset();
 

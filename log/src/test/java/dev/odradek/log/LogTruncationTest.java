@@ -127,12 +127,12 @@ final class LogTruncationTest {
         appendThreeSegments();
         log.tiering().tieredUpTo(2);
         log.maintenance().applyRetention();
-        var unsynced = new ArrayList<List<String>>();
-        files.before(DiskCall.RENAME, "3.index", () -> unsynced.add(List.of(state())));
+        var states = new ArrayList<String>();
+        files.before(DiskCall.RENAME, "3.index", () -> states.add(state()));
 
         log.truncateFullyAndStartAt(20);
 
-        assertThat(unsynced).containsExactly(List.of(" marked"));
+        assertThat(states).as("when its indexes are removed").containsExactly(" marked");
         assertThat(files.namesWith("index")).allMatch(name -> name.endsWith(".deleted"));
         assertThat(log.tiering().lastTieredOffset()).isEqualTo(-1);
     }
@@ -312,6 +312,18 @@ final class LogTruncationTest {
         log.maintenance().applyRetention();
 
         assertThat(listed).containsExactly(3L, 6L);
+    }
+
+    @Test
+    void retentionSyncsNothingForASegmentNameThatIsFlushed() {
+        orders.appendSegments(3, 0);
+        orders.flushAndCheckpoint();
+        log.deleteRecordsBefore(3);
+
+        assertThat(files.syncsOf(log.maintenance()::applyRetention))
+                .first()
+                .asString()
+                .contains(SegmentFiles.INVENTORY);
     }
 
     @Test

@@ -189,6 +189,53 @@ final class SegmentRepairTest {
     }
 
     @Test
+    void copyThatCannotBeDeletedFailsTheDirectory() throws IOException {
+        SegmentRepair repair = damage(orders);
+        files.fail(DiskCall.RENAME, "3.log.cleaned", DiskError.NO_SPACE);
+        files.fail(DiskCall.DELETE, "3.log.swap", DiskError.INPUT_OUTPUT);
+
+        assertThatThrownBy(() -> install(repair)).isInstanceOf(IOException.class);
+
+        assertThat(orders.log.failure())
+                .startsWith("/data/orders-0: swap")
+                .contains("Input/output error");
+    }
+
+    @Test
+    void rewriteCanBeCanceledAtEveryStep() throws IOException {
+        var script = new LogScript(orders).append("t1 !d a1 / d");
+        script.damage();
+        SegmentRepair repair = orders.locateDamage(1);
+
+        try (Patch patch = repair.newPatch(repair.ranges().getFirst())) {
+            patch.add(batchAt(1), 2);
+            var checks = new AtomicInteger();
+            for (var allowed = new AtomicInteger();
+                    !repair.install(
+                            List.of(patch), () -> checks.getAndIncrement() >= allowed.get());
+                    allowed.incrementAndGet()) {
+                assertNoTemporaryFiles();
+                assertThat(orders.log.isDamaged()).isTrue();
+                checks.set(0);
+            }
+        }
+
+        assertThat(script.describe()).isEqualTo("t1 d a1 / d");
+        assertThat(script.aborted()).containsExactly("0-2");
+    }
+
+    @Test
+    void rewritesASegmentThatTakesSeveralSteps() throws IOException {
+        orders.append(batch().epoch(0).ofSize(1, 4 << 20));
+        orders.append(5);
+        files.corrupt(4);
+
+        assertThat(install(orders.locateDamage(4))).isTrue();
+
+        assertThat(orders.offsets()).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
+    }
+
+    @Test
     void copyWithDamageIsNotInstalled() throws IOException {
         SegmentRepair repair = damage(orders);
         files.corrupt(5);

@@ -282,6 +282,18 @@ final class SimulatedLog implements AutoCloseable {
                 .join();
     }
 
+    /// Starts a call on another thread, and returns once it waits for a lock or has ended.
+    static <T> CompletableFuture<T> startUntilBlocked(Supplier<T> call) {
+        var threads = new ArrayList<Thread>();
+        var result =
+                CompletableFuture.supplyAsync(
+                        call, task -> threads.add(Thread.ofPlatform().daemon().start(task)));
+        while (!result.isDone() && threads.getFirst().getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+        }
+        return result;
+    }
+
     private record Task(long dueMs, Runnable action) {}
 
     /// Queues the log's tasks, and records its notifications.

@@ -167,6 +167,7 @@ final class TieredSegmentsTest {
 
         maintenance.freeze(true);
         maintenance.expireTieredRecords();
+        maintenance.applyRetention();
         assertThat(log.logStartOffset()).isZero();
 
         maintenance.freeze(false);

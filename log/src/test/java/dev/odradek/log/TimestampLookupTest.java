@@ -148,4 +148,14 @@ final class TimestampLookupTest {
 
         assertThatThrownBy(() -> offsetFor(0)).isInstanceOf(LogFailureException.class);
     }
+
+    @Test
+    void findsNothingIfTheLogStartsInTheGapAfterASegment() {
+        orders.append(2);
+        log.maintenance().skipTo(5);
+        log.highWatermark(5);
+        log.deleteRecordsBefore(3);
+
+        assertThat(offsetFor(0)).isEqualTo(-1);
+    }
 }
