@@ -60,11 +60,12 @@ final class LogCopyTest {
     @Test
     void copyIndexesTheAbortsOfTheOtherReplica() throws IOException {
         orders.compact();
-        var script = new LogScript(orders).append("t1 / a1");
-        ByteBuf all = orders.content();
+        var script = new LogScript(orders).append("d / d");
 
-        try (LogCopy copy = orders.log.repair().copy()) {
-            fill(copy, all, orders.contentFrom(1));
+        try (var other = new SimulatedLog();
+                LogCopy copy = orders.log.repair().copy()) {
+            new LogScript(other).append("t1 a1");
+            fill(copy, other.content(), other.contentFrom(1));
             copy.install();
         }
 
