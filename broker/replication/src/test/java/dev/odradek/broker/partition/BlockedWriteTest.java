@@ -2,13 +2,11 @@ package dev.odradek.broker.partition;
 
 import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.batch;
-import static dev.odradek.broker.partition.TestLogs.registration;
 import static dev.odradek.broker.partition.TestLogs.transactional;
 import static dev.odradek.wire.ErrorCode.NONE;
 import static dev.odradek.wire.ErrorCode.NOT_LEADER_OR_FOLLOWER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.FlushConfig;
@@ -23,55 +21,20 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.ControlRecords;
 import dev.odradek.wire.record.EndTxnMarker;
 import io.netty.buffer.ByteBuf;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a partition while a write to its log is blocked on the disk. Any call that waited for the
 /// write would hit the test timeout.
-@SuppressWarnings("NullAway.Init") // initialized in open()
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class BlockedWriteTest {
+class BlockedWriteTest extends BlockedWriteFixture {
     private static final List<Integer> BOTH = List.of(BROKER, 2);
 
-    private final DiskGate gate = new DiskGate();
     private final List<ErrorCode> results = new CopyOnWriteArrayList<>();
-    private TestLogs logs;
-    private Partition partition;
 
-    @BeforeEach
-    void open(@TempDir Path path) {
-        logs = new TestLogs(path, gate.around(new RealDisk()));
-        partition = logs.partition(0);
-        elect(BROKER, 0);
-        assertThat(append(batch(7, 0, "a"))).isEqualTo(NONE);
-    }
-
-    @AfterEach
-    void close() {
-        gate.open();
-        logs.close();
-    }
-
-    private void elect(int leader, int epoch) {
-        partition.apply(registration(leader, epoch, BOTH, BOTH));
-    }
-
-    private ErrorCode append(ByteBuf batch) {
-        return partition.append(batch, AppendOrigin.CLIENT, true)
-                        instanceof AppendOutcome.Rejected rejected
-                ? rejected.error()
-                : NONE;
-    }
-
-    private CompletableFuture<ErrorCode> blockedAppend() throws InterruptedException {
-        return gate.blockIn("write", () -> append(batch("late")));
+    BlockedWriteTest() {
+        super(BOTH);
     }
 
     private ErrorCode followerFetches(int epoch, long offset) {

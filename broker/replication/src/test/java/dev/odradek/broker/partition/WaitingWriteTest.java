@@ -2,15 +2,10 @@ package dev.odradek.broker.partition;
 
 import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.batch;
-import static dev.odradek.broker.partition.TestLogs.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.base.disk.RealDisk;
-import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.wire.ErrorCode;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,41 +14,19 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a writer that waits for the [WriteLock] while another one is blocked on the disk. It must
 /// take its turn afterward, or give up at once when the leadership changes.
-@SuppressWarnings("NullAway.Init") // initialized in open()
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class WaitingWriteTest {
-    private static final List<Integer> REPLICAS = List.of(BROKER, 2, 3);
-
-    private final DiskGate gate = new DiskGate();
-    private TestLogs logs;
-    private Partition partition;
-
-    @BeforeEach
-    void open(@TempDir Path path) {
-        logs = new TestLogs(path, gate.around(new RealDisk()));
-        partition = logs.partition(0);
-        elect(BROKER, 0);
-        assertThat(append()).isEqualTo(ErrorCode.NONE);
-    }
-
-    @AfterEach
-    void close() {
-        gate.open();
-        logs.close();
+class WaitingWriteTest extends BlockedWriteFixture {
+    WaitingWriteTest() {
+        super(List.of(BROKER, 2, 3));
     }
 
     @Test
     void appendFailsWhenTheLeaderStepsDown() throws Exception {
-        CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
-        Future<ErrorCode> waiting = startWaiting(this::append);
+        CompletableFuture<ErrorCode> blocked = blockedAppend();
+        Future<ErrorCode> waiting = startWaiting(() -> append(batch("queued")));
 
         elect(2, 1);
 
@@ -64,7 +37,7 @@ class WaitingWriteTest {
 
     @Test
     void followerSeesTheLateAppendOfTheFormerLeader() throws Exception {
-        CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
+        CompletableFuture<ErrorCode> blocked = blockedAppend();
         elect(2, 1);
         Future<Optional<Long>> waiting = startWaiting(this::endOffsetAsFollower);
 
@@ -85,7 +58,7 @@ class WaitingWriteTest {
     }
 
     private void assertFollowerGivesUpOnElectionOf(int leader) throws Exception {
-        CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
+        CompletableFuture<ErrorCode> blocked = blockedAppend();
         elect(2, 1);
         Future<Optional<Long>> waiting = startWaiting(this::endOffsetAsFollower);
 
@@ -98,7 +71,7 @@ class WaitingWriteTest {
 
     @Test
     void replacementOfTheLogWaitsForTheAppend() throws Exception {
-        CompletableFuture<ErrorCode> blocked = gate.blockIn("write", this::append);
+        CompletableFuture<ErrorCode> blocked = blockedAppend();
         var endOffsetAtSwap = new CompletableFuture<Long>();
         Future<Boolean> waiting =
                 startWaiting(() ->
@@ -124,17 +97,6 @@ class WaitingWriteTest {
             Thread.onSpinWait();
         }
         return result;
-    }
-
-    private void elect(int leader, int epoch) {
-        partition.apply(registration(leader, epoch, REPLICAS, REPLICAS));
-    }
-
-    private ErrorCode append() {
-        return partition.append(batch("a"), AppendOrigin.CLIENT, true)
-                        instanceof AppendOutcome.Rejected rejected
-                ? rejected.error()
-                : ErrorCode.NONE;
     }
 
     private Optional<Long> endOffsetAsFollower() {
