@@ -1,0 +1,202 @@
+package dev.odradek.broker.fetch;
+
+import static dev.odradek.broker.fetch.FetchHarness.FOLLOWER;
+import static dev.odradek.broker.fetch.FetchHarness.REPLICAS;
+import static dev.odradek.broker.fetch.FetchHarness.WAIT_MS;
+import static dev.odradek.broker.fetch.FetchHarness.forgetting;
+import static dev.odradek.broker.fetch.FetchHarness.partitionOf;
+import static dev.odradek.broker.fetch.FetchHarness.pipelined;
+import static dev.odradek.broker.fetch.FetchHarness.request;
+import static dev.odradek.broker.partition.TestLogs.BROKER;
+import static dev.odradek.broker.partition.TestLogs.registration;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.measure.Meter;
+import dev.odradek.broker.fetch.PipelineTags.Grant;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Traffic;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchResponse.PartitionData;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Tests that fetches and sessions are notified while they wait, and leave nothing behind.
+class FetchWatchTest {
+    @AutoClose private final FetchHarness node = new FetchHarness();
+    private final Partition partition = node.add();
+
+    enum Kind {
+        CONSUMER,
+        FOLLOWER,
+        SESSION
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CONSUMER, false",
+        "CONSUMER, true",
+        "FOLLOWER, false",
+        "FOLLOWER, true",
+        "SESSION, false",
+        "SESSION, true"
+    })
+    void fetchThatHasEndedIsNotWokenAgain(Kind kind, boolean isCanceled) {
+        node.fetch(
+                switch (kind) {
+                    case CONSUMER -> request(0);
+                    case FOLLOWER -> request(0).replicaId(FOLLOWER);
+                    case SESSION ->
+                            request().sessionId(node.openSession(request(0))).sessionEpoch(1);
+                });
+        if (isCanceled) {
+            node.cancel();
+        } else {
+            node.tasks.runForMs(WAIT_MS);
+        }
+        assertThat(node.responses).hasSize(1);
+
+        notifyListeners();
+
+        assertThat(node.tasks.runOne()).as("a task was submitted").isFalse();
+    }
+
+    @Test
+    void abandonedSessionIsNotifiedOnlyOfTheFirstChange() {
+        FetchSession session = watchingSession();
+        long before = session.changes();
+
+        notifyListeners();
+        notifyListeners();
+
+        assertThat(session.changes() - before).isOne();
+    }
+
+    @Test
+    void sessionIsNotNotifiedOfAPartitionThatItHasForgotten() {
+        FetchSession session = watchingSession();
+        node.fetch(forgetting(request(), 0).sessionId(session.id()).sessionEpoch(2));
+
+        assertIgnoresPartition(session);
+    }
+
+    @Test
+    void sessionIsNotNotifiedOfAPartitionThatWasReplaced() {
+        FetchSession session = watchingSession();
+        node.partitions.set(0, node.add());
+        node.fetch(request(0).sessionId(session.id()).sessionEpoch(2));
+
+        assertIgnoresPartition(session);
+    }
+
+    @Test
+    void idleSessionLearnsOfDeletedRecordsAtOnce() {
+        node.append(partition, 10);
+        FetchRequest atEnd = request(0);
+        partitionOf(atEnd, 0).fetchOffset(1);
+        int session = node.openSession(atEnd);
+        poll(session, 1);
+        poll(session, 2);
+
+        partition.deleteRecordsBefore(1, _ -> {});
+        poll(session, 3);
+
+        assertThat(node.returned()).extracting(PartitionData::logStartOffset).containsExactly(1L);
+    }
+
+    /// Retention notifies no listener.
+    @ParameterizedTest
+    @CsvSource({"499, 0", "500, 1"})
+    void idleSessionLearnsOfRetentionWithinHalfASecond(long elapsedMs, int returned) {
+        node.append(partition, 10);
+        FetchRequest atEnd = request(0);
+        partitionOf(atEnd, 0).fetchOffset(1);
+        int session = node.openSession(atEnd);
+        poll(session, 1);
+        poll(session, 2);
+
+        partition.log().deleteRecordsBefore(1);
+        node.tasks.runForMs(elapsedMs);
+        poll(session, 3);
+
+        assertThat(node.returned()).hasSize(returned);
+    }
+
+    @Test
+    void cancelingAPipelinedRequestCompletesTheNextOne() {
+        int session = node.openSession(pipelined(request(0)));
+        node.fetch(pipelined(request()).sessionId(session).sessionEpoch(1));
+        node.fetch(pipelined(request()).sessionId(session).sessionEpoch(2));
+        assertThat(node.responses).isEmpty();
+
+        node.cancel();
+
+        assertThat(node.responses).hasSize(2);
+    }
+
+    @Test
+    void closingAPipelinedSessionCompletesItsRequests() {
+        int session = node.openSession(pipelined(request(0)));
+        node.fetch(pipelined(request()).sessionId(session).sessionEpoch(1));
+        node.fetch(pipelined(request()).sessionId(session).sessionEpoch(2));
+
+        node.fetches.sessions().remove(session);
+        node.tasks.runDue();
+
+        assertThat(node.responses).hasSize(2);
+    }
+
+    @Test
+    void requestThatIsNotGrantedAnyBytesEndsAfterItsMaximumWait() {
+        node.append(partition, 10);
+        int session = node.openSession(pipelined(request(0)));
+        node.append(partition, 10);
+        FetchRequest held = request().replicaId(FOLLOWER).sessionId(session).sessionEpoch(1);
+        new Grant(2, 0, 0).addTo(held);
+
+        node.fetch(held);
+        node.tasks.runForMs(WAIT_MS - 1);
+        assertThat(node.responses).isEmpty();
+
+        node.tasks.runForMs(1);
+        assertThat(node.partitionsWithRecords()).isEmpty();
+    }
+
+    @Test
+    void fetchesAreCountedWhenPartitionsLeaveOrTheSessionCloses() {
+        Meter counted = partition.meters().broker().traffic(Traffic.FETCH_REQUESTS);
+        FetchSession session = watchingSession();
+        long before = counted.count();
+
+        node.fetch(forgetting(request(), 0).maxWaitMs(0).sessionId(session.id()).sessionEpoch(2));
+        assertThat(counted.count() - before).isOne();
+
+        node.fetches.sessions().remove(session.id());
+        assertThat(counted.count() - before).isEqualTo(3);
+    }
+
+    /// Returns a session that watches two partitions, and has no request.
+    private FetchSession watchingSession() {
+        node.add();
+        int id = node.openSession(request(0, 1));
+        poll(id, 1);
+        return requireNonNull(node.fetches.sessions().get(id));
+    }
+
+    private void poll(int session, int epoch) {
+        node.fetch(request().maxWaitMs(0).sessionId(session).sessionEpoch(epoch));
+    }
+
+    private void assertIgnoresPartition(FetchSession session) {
+        long before = session.changes();
+        notifyListeners();
+        assertThat(session.changes()).isEqualTo(before);
+    }
+
+    private void notifyListeners() {
+        partition.apply(registration(BROKER, 0, REPLICAS, List.of(BROKER)));
+    }
+}
