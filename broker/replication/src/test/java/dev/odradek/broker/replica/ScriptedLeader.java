@@ -6,6 +6,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.peer.PeerChannel;
+import dev.odradek.broker.peer.PeerChannel.RequestBuilder;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.PartitionId;
@@ -24,14 +25,16 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/// A channel to a leader that responds to fetches as the test directs, oldest first.
+/// A channel to a leader that responds to requests as the test directs, oldest first.
 final class ScriptedLeader implements PeerChannel {
-    private static final short VERSION = 17;
+    short version = 17;
+    long untilReauthenticationMs = Long.MAX_VALUE;
+    boolean isClosed;
 
     private final TaskQueue loop;
-    private final Queue<Fetch> waiting = new ArrayDeque<>();
+    private final Queue<Pending> waiting = new ArrayDeque<>();
 
-    private record Fetch(FetchRequest request, Consumer<FetchResponse> respond) {}
+    private record Pending(Message request, Consumer<PeerOutcome<?>> onDone) {}
 
     ScriptedLeader(TaskQueue loop) {
         this.loop = loop;
@@ -54,14 +57,19 @@ final class ScriptedLeader implements PeerChannel {
                 RemoteStarts.newFailureLog());
     }
 
-    /// Returns the number of fetches that await a response.
+    /// Returns the number of requests that await a response.
     int waiting() {
         return waiting.size();
     }
 
+    /// Returns the oldest pending request, which must be a fetch.
+    FetchRequest oldest() {
+        return (FetchRequest) waiting.element().request();
+    }
+
     /// Returns the partitions of the oldest pending request, in request order.
     List<PartitionId> requestedPartitions() {
-        return waiting.element().request().topics().stream()
+        return oldest().topics().stream()
                 .flatMap(topic ->
                         topic.partitions().stream()
                                 .map(each -> new PartitionId(topic.topicId(), each.partition())))
@@ -70,18 +78,18 @@ final class ScriptedLeader implements PeerChannel {
 
     /// Returns the fetch offsets of the oldest pending request, by partition index.
     Map<Integer, Long> offsets() {
-        return waiting.element().request().topics().stream()
+        return oldest().topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .collect(Collectors.toMap(each -> each.partition(), each -> each.fetchOffset()));
     }
 
     int maxWaitMs() {
-        return waiting.element().request().maxWaitMs();
+        return oldest().maxWaitMs();
     }
 
     /// Returns the partition indexes that the oldest request removes from the session.
     List<Integer> forgotten() {
-        return waiting.element().request().forgottenTopicsData().stream()
+        return oldest().forgottenTopicsData().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .toList();
     }
@@ -95,8 +103,7 @@ final class ScriptedLeader implements PeerChannel {
         var topic = new FetchableTopicResponse().topicId(topicId);
         topic.partitions().addAll(List.of(partitions));
         response.responses().add(topic);
-        Fetch fetch = waiting.remove();
-        loop.execute(() -> fetch.respond().accept(response));
+        respondWith(response);
     }
 
     /// Responds to the oldest request with a response that throws `planted` when it is read.
@@ -115,8 +122,22 @@ final class ScriptedLeader implements PeerChannel {
                                         return 1;
                                     }
                                 });
-        Fetch fetch = waiting.remove();
-        loop.execute(() -> fetch.respond().accept(response));
+        respondWith(response);
+    }
+
+    void respondWith(Message response) {
+        complete(new PeerOutcome.Responded<>(response, version));
+    }
+
+    /// Ends the oldest request.
+    void complete(PeerOutcome<?> outcome) {
+        Pending oldest = waiting.remove();
+        loop.execute(() -> oldest.onDone().accept(outcome));
+    }
+
+    @Override
+    public long untilReauthenticationMs() {
+        return untilReauthenticationMs;
     }
 
     @Override
@@ -132,12 +153,13 @@ final class ScriptedLeader implements PeerChannel {
             int timeoutMs,
             Consumer<PeerOutcome<R>> onDone) {
         waiting.add(
-                new Fetch(
-                        (FetchRequest) request.build(VERSION),
-                        response ->
-                                onDone.accept(new PeerOutcome.Responded<>((R) response, VERSION))));
+                new Pending(
+                        request.build(version),
+                        outcome -> onDone.accept((PeerOutcome<R>) outcome)));
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        isClosed = true;
+    }
 }
