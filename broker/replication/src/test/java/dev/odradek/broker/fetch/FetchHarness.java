@@ -13,6 +13,7 @@ import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.fetch.PipelineTags.Grant;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.partition.RemoteReader;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.AppendOutcome;
@@ -95,11 +96,14 @@ final class FetchHarness implements AutoCloseable {
         public void close() {}
     }
 
+    FetchHarness() {
+        logs.isMonotonicTimeFrozen = true;
+    }
+
     /// Adds a partition that this broker leads without an in-sync follower.
     ///
     /// @param valueSizes the size of the only value of each batch
     Partition add(int... valueSizes) {
-        logs.isMonotonicTimeFrozen = true;
         Partition partition = logs.partition(partitions.size());
         partition.apply(TestLogs.registration(BROKER, 0, REPLICAS, List.of(BROKER)));
         partitions.add(partition);
@@ -112,6 +116,11 @@ final class FetchHarness implements AutoCloseable {
         Partition partition = add(valueSizes);
         disk.evictAll(partition.log().directory());
         return partition;
+    }
+
+    /// Like [#add], for a partition whose offset 0 is only in remote storage.
+    void addTiered(RemoteReader reader) {
+        partitions.add(logs.tiered(partitions.size(), 1, reader));
     }
 
     void append(Partition partition, int valueSize) {

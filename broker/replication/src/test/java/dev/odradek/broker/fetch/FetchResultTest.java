@@ -23,6 +23,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.RecordBytes;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import java.io.IOException;
@@ -142,26 +143,7 @@ class FetchResultTest {
     void pacedReplicaGetsABatchBeyondItsPaceButNotBeyondItsLimit(
             int spareBytes, boolean isReturned) {
         node.add(10);
-        node.add(100_000)
-                .apply(
-                        new PartitionRegistration(
-                                REPLICAS,
-                                List.of(),
-                                List.of(BROKER),
-                                List.of(),
-                                List.of(FOLLOWER),
-                                BROKER,
-                                LeaderRecoveryState.RECOVERED,
-                                0,
-                                1,
-                                List.of(),
-                                List.of()));
-        node.throttle
-                .pace()
-                .onImage(
-                        ClusterImage.EMPTY,
-                        new BalancerSettings(
-                                BalancerMode.HEAL, new TreeSet<>(), _ -> false, 1, 80, 1_000, 0));
+        pace(node.add(100_000));
         FetchRequest request = request(0, 1).replicaId(FOLLOWER);
         partitionOf(request, 1).partitionMaxBytes(batchBytes(100_000) + spareBytes);
 
@@ -220,6 +202,53 @@ class FetchResultTest {
         assertThat(errors()).containsExactly(ErrorCode.KAFKA_STORAGE_ERROR);
         assertThat(DamageTag.find(node.returned().getFirst()))
                 .isEqualTo(isRequested ? new DamageTag(1, 2) : null);
+    }
+
+    @Test
+    void coldReadMovesOnToTheWorkersOfTheNextDirectory() {
+        node.addCold(10);
+        node.addCold(10);
+        node.fetch(request(0, 1));
+
+        node.work.remove().run();
+        assertThat(node.work).as("before the event loop has run").hasSize(1);
+        node.runWorkers();
+
+        assertThat(node.partitionsWithRecords()).containsExactly(0, 1);
+    }
+
+    @Test
+    void pacedReplicaGetsOnlyPartOfItsBacklog() {
+        pace(node.add(40_000, 40_000, 40_000));
+
+        node.fetch(request(0).replicaId(FOLLOWER));
+
+        assertThat(node.returned().getFirst().records())
+                .extracting(RecordBytes::sizeBytes)
+                .isEqualTo(batchBytes(40_000));
+    }
+
+    /// Makes the follower a replica that the balancer is adding.
+    private void pace(Partition partition) {
+        partition.apply(
+                new PartitionRegistration(
+                        REPLICAS,
+                        List.of(),
+                        List.of(BROKER),
+                        List.of(),
+                        List.of(FOLLOWER),
+                        BROKER,
+                        LeaderRecoveryState.RECOVERED,
+                        0,
+                        1,
+                        List.of(),
+                        List.of()));
+        node.throttle
+                .pace()
+                .onImage(
+                        ClusterImage.EMPTY,
+                        new BalancerSettings(
+                                BalancerMode.HEAL, new TreeSet<>(), _ -> false, 1, 80, 1_000, 0));
     }
 
     private void occupyWorker(Path directory) {

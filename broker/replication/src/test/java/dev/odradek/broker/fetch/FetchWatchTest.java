@@ -15,10 +15,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.broker.fetch.PipelineTags.Grant;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.partition.RemoteRead;
+import dev.odradek.broker.partition.RemoteWait;
 import dev.odradek.broker.partition.Traffic;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +181,42 @@ class FetchWatchTest {
 
         node.fetches.sessions().remove(session.id());
         assertThat(counted.count() - before).isEqualTo(3);
+    }
+
+    @Test
+    void waitForRemoteStorageThatHasEndedDoesNotCountAsExpired() {
+        node.addTiered(
+                (_, _, _, _, _) -> new RemoteRead.Waiting(new RemoteWait(), 1_000, ErrorCode.NONE));
+        node.fetch(request(1));
+
+        node.cancel();
+        node.tasks.runForMs(2_000);
+
+        assertThat(node.fetches.meters().remoteExpirations().count()).isZero();
+    }
+
+    /// Only a read shows the leader that such a follower has registered again.
+    @ParameterizedTest
+    @CsvSource({"-1, 4999, 0", "-1, 5000, 1", "0, 5000, 0"})
+    void idlePartitionsOfAFollowerWithoutBrokerEpochAreReadEveryFiveSeconds(
+            long brokerEpoch, long idleMs, int expectedReads) {
+        node.version = 15;
+        var follower =
+                new FetchRequest.ReplicaState().replicaId(FOLLOWER).replicaEpoch(brokerEpoch);
+        int session = node.openSession(request(0).replicaState(follower));
+        FetchRequest poll = request().replicaState(follower).maxWaitMs(0).sessionId(session);
+        node.fetch(poll.sessionEpoch(1));
+        var reads = new AtomicInteger();
+        node.lookup =
+                (_, _, _, _) -> {
+                    reads.incrementAndGet();
+                    return new PartitionLookup.Found(partition);
+                };
+
+        node.tasks.runForMs(idleMs);
+        node.fetch(poll.sessionEpoch(2));
+
+        assertThat(reads).hasValue(expectedReads);
     }
 
     /// Returns a session that watches two partitions, and has no request.

@@ -2,6 +2,7 @@ package dev.odradek.broker.partition;
 
 import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.batch;
+import static dev.odradek.broker.partition.TestLogs.registration;
 import static dev.odradek.broker.partition.TestLogs.transactional;
 import static dev.odradek.wire.ErrorCode.NONE;
 import static dev.odradek.wire.ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -260,5 +261,18 @@ class BlockedWriteTest extends BlockedWriteFixture {
         assertThat(copy.highWatermark()).isOne();
         assertThat(copy.config().flush().messages()).isEqualTo(5);
         assertThat(partition.startVerification(8, (short) 0, 0, false)).isEqualTo(during);
+    }
+
+    @Test
+    void deferredEpochBeginsWithItsLatestIsrAndCompletesWaitingCommits() throws Exception {
+        CompletableFuture<ErrorCode> blocked = blockedAppend();
+        partition.whenCommitted(1, results::add);
+        elect(BROKER, 1);
+        partition.apply(registration(BROKER, 1, BOTH, List.of(BROKER)));
+
+        gate.open();
+
+        assertThat(blocked.get()).isEqualTo(NONE);
+        assertThat(results).containsExactly(NONE);
     }
 }

@@ -68,4 +68,13 @@ class CopyBudgetTest {
 
         assertThat(copy(budget, 10_000, 1, _ -> 0)).isCloseTo(10 * MIB, withinPercentage(5));
     }
+
+    @Test
+    void creditOutlastsTheEndOfThePeriodInWhichItWasEarned() {
+        var budget = new CopyBudget(MIB, 0);
+        budget.onWritten(100 * MIB, nowNanos());
+        nowMs += CopyBudget.CREDIT_PERIOD_MS;
+
+        assertThat(copy(budget, 10_000, 1, _ -> 0)).isCloseTo(110 * MIB, withinPercentage(10));
+    }
 }

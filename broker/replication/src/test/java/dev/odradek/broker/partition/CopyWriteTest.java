@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.compact.CompactionConfig;
+import dev.odradek.log.segment.SegmentConfig;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
@@ -306,5 +307,51 @@ class CopyWriteTest {
         ByteBuf emptied = built(Compression.NONE, header.andThen(builder -> builder.lastOffset(0)));
         assertThat(copy(0, emptied, at(1, built(Compression.NONE, header.andThen(marker)))).error())
                 .isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void oneWriteFillsItsSegmentsToTheLastByte() {
+        partition.reconfigure(
+                LogConfig.defaults()
+                        .with(
+                                SegmentConfig.DEFAULTS.withSegmentBytes(
+                                        2 * batch("a").readableBytes())));
+
+        assertThat(copyAll(2 * CopiedBatches.APPENDS_MAX, i -> at(i, batch("a")))).hasSize(1);
+    }
+
+    @Test
+    void oneWriteFillsItsSegmentsToTheLastOffset() {
+        long span = Integer.MAX_VALUE;
+
+        assertThat(
+                        copyAll(
+                                2 * CopiedBatches.APPENDS_MAX,
+                                i -> at((i / 2) * span + (i % 2) * (span - 1), batch("a"))))
+                .hasSize(1);
+    }
+
+    @Test
+    void gapBeforeTheFirstBatchCostsNoAppend() {
+        assertThat(copyAll(CopiedBatches.APPENDS_MAX, i -> at((i + 1L) << 32, batch("a"))))
+                .hasSize(1);
+    }
+
+    @Test
+    void acceptsTheLowestShiftedProducerId() {
+        assertThat(copy(0, batch(TopicMirror.PRODUCER_ID_MIN, 0, "a")).error())
+                .isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void rejectsABatchThatSpansNoOffset() {
+        ByteBuf empty =
+                edited(
+                        batch("a"),
+                        bytes ->
+                                bytes.setInt(BatchLayout.LAST_OFFSET_DELTA_AT, -1)
+                                        .setInt(BatchLayout.HEADER_BYTES - Integer.BYTES, 0));
+
+        assertThat(copy(0, empty).message()).contains("invalid last offset");
     }
 }

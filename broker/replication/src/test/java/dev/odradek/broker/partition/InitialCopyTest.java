@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.producer.AppendOrigin;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,5 +34,15 @@ class InitialCopyTest {
 
             assertThat(partition.mustRestartCopy(leaderId, highWatermark)).isEqualTo(restarts);
         }
+    }
+
+    @Test
+    void copyThatHasCaughtUpOnceIsKeptWithAnyLeader() {
+        var finished = new InitialCopy();
+        finished.onFetched(1, true, true);
+
+        finished.onFetched(1, false, false);
+
+        assertThat(finished.mayBeFromOtherThan(2, true)).isFalse();
     }
 }

@@ -96,6 +96,7 @@ class PartitionWaitersTest {
     @Test
     void followerThatTheControllerRemovesFromTheIsrNoLongerDelaysCommits() {
         lead(0, ALL);
+        fetch(3, 0);
         append();
         partition.whenCommitted(1, waiter);
         fetch(2, 1);
@@ -109,15 +110,10 @@ class PartitionWaitersTest {
     void commitStopsWaitingForAJoiningFollowerOnceItIsFenced() {
         lead(0, List.of(BROKER, 2));
         fetch(3, 0);
-        proposals.getFirst().accept(new Result(ErrorCode.INELIGIBLE_REPLICA, -1, -1, List.of()));
         append();
-        append();
-        live.remove(3);
-        lead(0, List.of(BROKER, 2));
+        partition.whenCommitted(1, waiter);
         fetch(2, 1);
-        live.add(3);
-        fetch(2, 2);
-        partition.whenCommitted(2, waiter);
+        proposals.getFirst().accept(new Result(ErrorCode.INELIGIBLE_REPLICA, -1, -1, List.of()));
         assertThat(results).isEmpty();
 
         live.remove(3);

@@ -5,6 +5,7 @@ import static dev.odradek.broker.partition.TestLogs.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +86,27 @@ class WaitingWriteTest extends BlockedWriteFixture {
         assertThat(waiting.get()).isFalse();
         assertThat(endOffsetAtSwap).isCompletedWithValue(2L);
         assertThat(blocked.get()).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void deletionOfRecordsWaitsForTheReplacementAndAppliesToTheNewLog() throws Exception {
+        partition.log().highWatermark(1);
+        PartitionLog copy = logs.partition(1).log();
+        CompletableFuture<Boolean> replaced =
+                gate.blockIn(
+                        "write",
+                        () ->
+                                partition.replaceLog(() -> {
+                                    copy.appendAsLeader(batch("a"), 0, AppendOrigin.CLIENT);
+                                    return copy;
+                                }));
+        Future<ErrorCode> waiting = startWaiting(() -> partition.deleteRecordsBefore(1, _ -> {}));
+
+        gate.open();
+
+        assertThat(replaced.get()).isTrue();
+        assertThat(waiting.get()).isEqualTo(ErrorCode.NONE);
+        assertThat(copy.logStartOffset()).isOne();
     }
 
     /// Starts `write` on another thread, and returns when it waits for the write lock.
