@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.DiskCall;
+import dev.odradek.sim.DiskError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,33 @@ class AddedReplicaFetcherTest {
 
     @Test
     void flushesTheCopyOnlyWhenItFirstCatchesUp() {
+        beginReassignment();
+        follower.follow(partition);
+
+        follower.respond(record(0).highWatermark(1));
+        follower.respond(record(1).highWatermark(2));
+
+        assertThat(leader.offsets()).isEqualTo(Map.of(0, 2L));
+        assertThat(partition.log().recoveryPoint()).isOne();
+    }
+
+    @Test
+    void repeatsAFailedFlushOfTheCopyBeforeReportingItsEnd() {
+        beginReassignment();
+        follower.follow(partition);
+        follower.disk.fail(
+                DiskCall.OPEN,
+                path -> path.endsWith("partition.metadata"),
+                1,
+                DiskError.NO_DESCRIPTORS);
+
+        follower.respond(record(0).highWatermark(1));
+
+        assertThat(follower.awaitRequestMs()).isEqualTo(ScriptedFollower.BACKOFF_MS);
+        assertThat(partition.log().recoveryPoint()).isOne();
+    }
+
+    private void beginReassignment() {
         partition.apply(
                 new PartitionRegistration(
                         REPLICAS,
@@ -65,12 +94,5 @@ class AddedReplicaFetcherTest {
                         1,
                         List.of(),
                         List.of()));
-        follower.follow(partition);
-
-        follower.respond(record(0).highWatermark(1));
-        follower.respond(record(1).highWatermark(2));
-
-        assertThat(leader.offsets()).isEqualTo(Map.of(0, 2L));
-        assertThat(partition.log().recoveryPoint()).isOne();
     }
 }

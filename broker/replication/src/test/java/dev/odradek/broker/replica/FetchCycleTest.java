@@ -4,6 +4,7 @@ import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 import static dev.odradek.broker.replica.ScriptedFollower.BACKOFF_MS;
 import static dev.odradek.broker.replica.ScriptedFollower.SESSION;
 import static dev.odradek.broker.replica.ScriptedFollower.SETTINGS;
+import static dev.odradek.broker.replica.ScriptedFollower.diverged;
 import static dev.odradek.broker.replica.ScriptedFollower.error;
 import static dev.odradek.broker.replica.ScriptedFollower.record;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -165,6 +166,18 @@ class FetchCycleTest {
         assertThat(leader.waiting()).isZero();
         assertThat(partition.log().logEndOffset()).isZero();
         assertThat(backingOff.state().phase()).isEqualTo(FetchState.Phase.DROPPED);
+    }
+
+    @Test
+    void ignoresTheHighWatermarkOfALateResponseThatReportsADivergence() {
+        establishSession();
+        follower.follow(follower.create(1, 0));
+        follower.respondInSession(record(0));
+
+        follower.respondInSession(diverged(0).highWatermark(1));
+
+        assertThat(partition.log().logEndOffset()).isOne();
+        assertThat(partition.log().highWatermark()).isZero();
     }
 
     private void establishSession() {

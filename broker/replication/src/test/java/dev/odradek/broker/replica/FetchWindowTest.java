@@ -7,6 +7,8 @@ import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FetchWindowTest {
     private static final int BUDGET_BYTES = 1_000_000;
@@ -48,5 +50,15 @@ class FetchWindowTest {
 
         budget.charge(-700_000);
         assertThat(window.add(4, 500).aheadBytes()).isEqualTo(BUDGET_BYTES);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"249999, 2", "250000, 1"})
+    void depthShrinksWithARequestThatWaitedInVainForHalfItsTime(int heldMicros, int depth) {
+        FetchWindow window = busyWindow();
+
+        window.onReceipt(window.add(2, 500), new Receipt(0, heldMicros, BUDGET_BYTES));
+
+        assertThat(window.grant(window.add(3, 500)).depth()).isEqualTo(depth);
     }
 }

@@ -48,7 +48,7 @@ class LogDirFailureHandlerTest {
                 .isEqualTo(new PartitionLookup.NotHosted(ErrorCode.KAFKA_STORAGE_ERROR));
         assertThat(broker.replication.replication().fetchers().lags()).isEmpty();
         assertThat(broker.find(1)).isNotNull();
-        assertThat(broker.heartbeats.getLast().offlineLogDirs()).containsExactly(id(A));
+        assertThat(broker.controller.heartbeats.getLast().offlineLogDirs()).containsExactly(id(A));
         assertThat(broker.exits).isEmpty();
     }
 

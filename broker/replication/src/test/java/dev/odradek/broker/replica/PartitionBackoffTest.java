@@ -263,6 +263,34 @@ class PartitionBackoffTest {
         assertThat(follower.requested().logStartOffset()).isOne();
     }
 
+    @Test
+    void backsOffIfNoWorkerAcceptsTheTruncation() {
+        Partition partition = follower.create(0, 3);
+        follower.follow(partition);
+        partition.log().io().close();
+
+        follower.respond(diverged(2));
+
+        assertNextFetch(3, BACKOFF_MS);
+    }
+
+    @Test
+    void backsOffIfNoWorkerAcceptsTheAppendToASlowDirectory() {
+        Partition partition = follower.create(0, 0);
+        follower.follow(partition);
+        follower.device.slowDown(50, 0);
+        for (int offset = 0; offset < 5; offset++) {
+            follower.respond(record(offset));
+            follower.awaitRequestMs();
+        }
+        assertThat(partition.log().io().writes().isSlow()).isTrue();
+        partition.log().io().close();
+
+        follower.respond(record(5));
+
+        assertNextFetch(5, BACKOFF_MS);
+    }
+
     private void disputeCommittedRecord() {
         Partition partition = follower.create(0, 1);
         partition.log().highWatermark(1);

@@ -29,6 +29,7 @@ import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.TopicRestore;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
+import dev.odradek.sim.SimVolume;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
@@ -87,7 +88,8 @@ class ReplicaCreationTest {
         broker.publish(partition(brokers(isr).getFirst()).isr(brokers(isr)));
         broker.tasks.runForMs(FAILURE_TIMEOUT_MS);
 
-        assertThat(broker.reportedDirectories.contains(DirectoryId.LOST)).isEqualTo(isReported);
+        assertThat(broker.controller.reportedDirectories.contains(DirectoryId.LOST))
+                .isEqualTo(isReported);
     }
 
     @Test
@@ -97,7 +99,7 @@ class ReplicaCreationTest {
         broker.publish(partition(BROKER, BROKER).directories(List.of()));
 
         assertThat(broker.replica().isLeader()).isTrue();
-        assertThat(broker.reportedDirectories).isEmpty();
+        assertThat(broker.controller.reportedDirectories).isEmpty();
     }
 
     @Test
@@ -220,7 +222,7 @@ class ReplicaCreationTest {
         broker.start();
         broker.publish(partition(BROKER, BROKER));
         broker.stop();
-        long cleanEpoch = broker.epoch;
+        long cleanEpoch = broker.controller.brokerEpoch;
         broker.restart();
         assertThat(broker.logs.previousBrokerEpoch()).isEqualTo(cleanEpoch);
 
@@ -228,6 +230,61 @@ class ReplicaCreationTest {
         broker.boot();
 
         assertThat(broker.logs.previousBrokerEpoch()).isEqualTo(-1);
+    }
+
+    @Test
+    void replicaInADirectoryThatIsMerelySlowIsNotReportedAsLost() {
+        broker.start();
+        broker.machine.device(A).slowDown(200, 200);
+
+        broker.publish(partition(BROKER, BROKER, 2));
+        broker.tasks.runForMs(20_000);
+
+        assertThat(broker.lateLogs).containsExactly(PARTITION);
+        assertThat(broker.controller.reportedDirectories).doesNotContain(DirectoryId.LOST);
+    }
+
+    @Test
+    void internalErrorTakesTheReplicaOffline() {
+        electDuringRestore(_ -> {
+            throw new IllegalStateException("planted");
+        });
+
+        assertThat(broker.find(0)).isNull();
+        assertThat(offlineReplicas()).isEqualTo(1);
+    }
+
+    @Test
+    void addedReplicaSharesTheRoomOfADirectoryWithThoseStillBeingCopied() {
+        broker.settings.put("odradek.balancer.mode", "heal");
+        SimVolume fuller = broker.machine.disk().volume(A);
+        fuller.addForeignBytes(fuller.capacityBytes() / 10);
+        broker.start();
+
+        for (int index = 0; index < 2; index++) {
+            broker.publish(
+                    partition(2, 2)
+                            .partitionId(index)
+                            .addingReplicas(List.of(BROKER))
+                            .directories(directories(DirectoryId.UNASSIGNED)));
+        }
+
+        assertThat(broker.controller.reportedDirectories).containsExactly(id(SimBroker.B), id(A));
+        assertThat(broker.replica().isReassigning()).isTrue();
+    }
+
+    /// The previous process may have reported it after the image in which this one opened the log.
+    @Test
+    void correctsTheDirectoryOfAReplicaOnceItsOwnRegistrationIsApplied() {
+        broker.start();
+        broker.publish(partition(2, 2));
+        broker.boot();
+        broker.publish(change().directories(directories(id(SimBroker.B))));
+        assertThat(broker.controller.reportedDirectories).isEmpty();
+
+        broker.join();
+
+        assertThat(broker.controller.reportedDirectories).containsExactly(id(A));
     }
 
     private void onNetworkLoop(Runnable event) {

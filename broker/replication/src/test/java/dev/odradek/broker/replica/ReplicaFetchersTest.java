@@ -9,10 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.metadata.BalancerMode;
+import dev.odradek.metadata.BalancerSettings;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -98,6 +104,30 @@ class ReplicaFetchersTest {
         assertThat(channels.getFirst().offsets()).containsOnlyKeys(0, 1);
     }
 
+    @Test
+    void addedReplicaIsPacedWheneverTheLeaderDoesNotWaitForIt() {
+        beginPacedReassignment();
+        follow(partition);
+        assertThat(fetcherName()).contains("paced");
+
+        respond(record(0).highWatermark(1));
+        assertThat(fetcherName()).doesNotContain("paced");
+
+        respond(record(1).highWatermark(9));
+        respond(record(2).highWatermark(10));
+        assertThat(fetcherName()).contains("paced");
+    }
+
+    @Test
+    void addedReplicaMovesToThePacedFetcherWhenTheBalancerBeginsToAct() {
+        follow(partition);
+        beginPacedReassignment();
+
+        fetchers.reviewPacing();
+
+        assertThat(fetcherName()).contains("paced");
+    }
+
     private ScriptedLeader connect() {
         channels.add(new ScriptedLeader(follower.leader.loop()));
         return channels.getLast();
@@ -112,6 +142,33 @@ class ReplicaFetchersTest {
     private void respond(PartitionData data) {
         channels.getLast().respond(0, TOPIC_ID, data);
         follower.tasks.runDue();
+    }
+
+    private void beginPacedReassignment() {
+        partition.apply(
+                new PartitionRegistration(
+                        ScriptedFollower.REPLICAS,
+                        List.of(),
+                        List.of(1),
+                        List.of(),
+                        List.of(2),
+                        1,
+                        LeaderRecoveryState.RECOVERED,
+                        0,
+                        1,
+                        List.of(),
+                        List.of()));
+        follower.throttle
+                .pace()
+                .onImage(
+                        ClusterImage.EMPTY,
+                        new BalancerSettings(
+                                BalancerMode.HEAL, new TreeSet<>(), _ -> false, 1, 80, 1 << 20, 0));
+    }
+
+    private String fetcherName() {
+        assertThat(fetchers.meters()).hasSize(1);
+        return fetchers.meters().iterator().next().name();
     }
 
     private long lag() {

@@ -65,7 +65,7 @@ class ReplicaReconfigurationTest {
         broker.publish(brokerConfig("cordoned.log.dirs", A.toString()));
         broker.publish(partition(BROKER, BROKER).directories(directories(DirectoryId.UNASSIGNED)));
 
-        assertThat(broker.heartbeats.getLast().cordonedLogDirs()).containsExactly(id(A));
+        assertThat(broker.controller.heartbeats.getLast().cordonedLogDirs()).containsExactly(id(A));
         assertThat(broker.replica().log().io().path()).isEqualTo(B);
     }
 
@@ -127,6 +127,31 @@ class ReplicaReconfigurationTest {
         assertThat(broker.replica().log().io().path()).isEqualTo(hasThrottle ? B : A);
     }
 
+    @Test
+    void cleanerRunsAtTheUpdatedInterval() {
+        broker.settings.put("log.cleaner.backoff.ms", "3600000");
+        lead();
+
+        broker.publish(brokerConfig("log.cleaner.backoff.ms", "100"));
+        broker.tasks.runForMs(60_000);
+
+        assertThat(broker.logs.cleaner().status().msSinceLastRun()).isLessThanOrEqualTo(100);
+    }
+
+    @Test
+    void onlyAChangeOfTheMirrorCountsAsActivityOfItsCopier() {
+        TopicMirror mirror = TopicMirror.copying("source", Uuid.ZERO, -1, 0, 0);
+        lead();
+        broker.publish(topicConfig(TopicMirror.CONFIG, mirror.toString()));
+        broker.tasks.runForMs(1_000);
+
+        broker.publish(topicConfig("retention.ms", "800000"));
+        assertThat(broker.replica().copierIdleMs()).isEqualTo(1_000);
+
+        broker.publish(topicConfig(TopicMirror.CONFIG, mirror.caughtUp(5).toString()));
+        assertThat(broker.replica().copierIdleMs()).isZero();
+    }
+
     private void beginMove() {
         lead();
         for (int i = 0; i < 4; i++) {
@@ -138,7 +163,7 @@ class ReplicaReconfigurationTest {
     private void assertMoved() {
         assertThat(broker.replica().log().io().path()).isEqualTo(B);
         assertThat(broker.logs.moves().count()).isZero();
-        assertThat(broker.reportedDirectories).containsOnly(id(B));
+        assertThat(broker.controller.reportedDirectories).containsOnly(id(B));
     }
 
     private void lead() {

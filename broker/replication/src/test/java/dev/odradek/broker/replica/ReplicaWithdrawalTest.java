@@ -41,12 +41,12 @@ class ReplicaWithdrawalTest {
     void resigningLeaderWaitsUntilItsFollowerHasAllRecords() {
         resignWithUnreplicatedRecord();
         runChecks(3);
-        assertThat(broker.reportedDirectories).isEmpty();
+        assertThat(broker.controller.reportedDirectories).isEmpty();
 
         broker.catchUpFollower();
         runChecks(1);
 
-        assertThat(broker.reportedDirectories).containsExactly(DirectoryId.LOST);
+        assertThat(broker.controller.reportedDirectories).containsExactly(DirectoryId.LOST);
     }
 
     @Test
@@ -56,10 +56,10 @@ class ReplicaWithdrawalTest {
         broker.publish(change().leader(BROKER));
 
         runChecks(5);
-        assertThat(broker.reportedDirectories).isEmpty();
+        assertThat(broker.controller.reportedDirectories).isEmpty();
 
         runChecks(1);
-        assertThat(broker.reportedDirectories).containsExactly(DirectoryId.LOST);
+        assertThat(broker.controller.reportedDirectories).containsExactly(DirectoryId.LOST);
     }
 
     @Test
@@ -72,7 +72,7 @@ class ReplicaWithdrawalTest {
         broker.publish(change().isr(List.of(BROKER, 2)));
         runChecks(10);
 
-        assertThat(broker.reportedDirectories).isEmpty();
+        assertThat(broker.controller.reportedDirectories).isEmpty();
     }
 
     /// The second report lets the controller elect the replica.
@@ -85,7 +85,8 @@ class ReplicaWithdrawalTest {
 
         runChecks(1);
 
-        assertThat(broker.reportedDirectories).containsExactly(DirectoryId.LOST, id(A), id(A));
+        assertThat(broker.controller.reportedDirectories)
+                .containsExactly(DirectoryId.LOST, id(A), id(A));
         assertThat(broker.fetchers()).isOne();
     }
 
@@ -94,12 +95,12 @@ class ReplicaWithdrawalTest {
         leadWithUnreplicatedRecord();
         fillDirectory();
         runChecks(3);
-        assertThat(broker.reportedDirectories).isEmpty();
+        assertThat(broker.controller.reportedDirectories).isEmpty();
 
         broker.catchUpFollower();
         runChecks(1);
 
-        assertThat(broker.reportedDirectories).containsExactly(DirectoryId.LOST);
+        assertThat(broker.controller.reportedDirectories).containsExactly(DirectoryId.LOST);
     }
 
     @Test
@@ -109,7 +110,7 @@ class ReplicaWithdrawalTest {
         stallUntilTimeout();
         runChecks(1);
 
-        assertThat(broker.reportedDirectories).containsExactly(DirectoryId.LOST);
+        assertThat(broker.controller.reportedDirectories).containsExactly(DirectoryId.LOST);
     }
 
     @Test
@@ -120,12 +121,12 @@ class ReplicaWithdrawalTest {
         assertThat(broker.fetchers()).as("while a leader in this directory would withdraw").isOne();
 
         runChecks(1);
-        assertThat(broker.reportedDirectories).containsExactly(DirectoryId.LOST);
+        assertThat(broker.controller.reportedDirectories).containsExactly(DirectoryId.LOST);
         assertThat(broker.fetchers()).isZero();
 
         broker.machine.device(A).resume();
         runChecks(2);
-        assertThat(broker.reportedDirectories).endsWith(id(A));
+        assertThat(broker.controller.reportedDirectories).endsWith(id(A));
         assertThat(broker.fetchers()).isOne();
     }
 
@@ -149,7 +150,7 @@ class ReplicaWithdrawalTest {
         stallUntilTimeout();
         runChecks(10);
 
-        assertThat(broker.reportedDirectories).isEmpty();
+        assertThat(broker.controller.reportedDirectories).isEmpty();
     }
 
     @Test
@@ -158,12 +159,12 @@ class ReplicaWithdrawalTest {
         fillDirectory();
         broker.publish(change().leader(PartitionRegistration.NO_LEADER));
         runChecks(2);
-        assertThat(broker.reportedDirectories).isEmpty();
+        assertThat(broker.controller.reportedDirectories).isEmpty();
 
         broker.publish(change().directories(directories(DirectoryId.LOST)));
         runChecks(1);
 
-        assertThat(broker.reportedDirectories).containsExactly(id(A), id(A));
+        assertThat(broker.controller.reportedDirectories).containsExactly(id(A), id(A));
     }
 
     private void leadWithUnreplicatedRecord() {

@@ -7,15 +7,26 @@ import static dev.odradek.broker.replica.SimBroker.change;
 import static dev.odradek.broker.replica.SimBroker.directories;
 import static dev.odradek.broker.replica.SimBroker.partition;
 import static dev.odradek.broker.replica.SimBroker.registration;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskExecutor;
+import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.FetchAdmission;
+import dev.odradek.broker.dispatch.FetchAuthorization;
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.ReplicaSelectorPlugin;
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.metadata.DirectoryId;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.metadata.RemoveTopicRecord;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +35,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how the replication parts of a broker are set up, hand over their partitions, and stop.
 class ReplicationPartsTest {
@@ -36,14 +48,14 @@ class ReplicationPartsTest {
         broker.start();
         broker.publish(
                 partition(leader, BROKER, 2).replicas(brokers(before)).directories(List.of()));
-        broker.heartbeats.clear();
+        broker.controller.heartbeats.clear();
 
         broker.publish(
                 change().replicas(brokers(after))
                         .isr(List.of(2, BROKER))
                         .directories(directories(DirectoryId.UNASSIGNED)));
 
-        assertThat(broker.heartbeats).hasSize(heartbeats);
+        assertThat(broker.controller.heartbeats).hasSize(heartbeats);
     }
 
     @Test
@@ -74,7 +86,9 @@ class ReplicationPartsTest {
         follow();
 
         broker.publish(
-                registration(BROKER).brokerEpoch(broker.epoch).inControlledShutdown(true),
+                registration(BROKER)
+                        .brokerEpoch(broker.controller.brokerEpoch)
+                        .inControlledShutdown(true),
                 change().isr(List.of(2)));
 
         assertThat(broker.fetchers()).isZero();
@@ -177,6 +191,75 @@ class ReplicationPartsTest {
 
         assertThat(broker.io.fetchLimits().allowsPipelines()).isEqualTo(isEnabled);
         assertThat(new PipelineBudget(budgetBytes).isEnabled()).isEqualTo(isEnabled);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void customSelectorGetsTheAddressOfAFollowerUnlessItIsFenced(boolean isFenced) {
+        List<ReplicaSelectorPlugin.Replica> offered = leadWithCustomSelector();
+        broker.publish(registration(2).fenced(isFenced));
+
+        consume();
+
+        assertThat(offered).hasSize(1);
+        assertThat(offered.getFirst().address())
+                .isEqualTo(isFenced ? null : new PeerAddress("broker", 2));
+    }
+
+    @Test
+    void customSelectorIsNotCalledAfterItsPartHasClosed() {
+        List<ReplicaSelectorPlugin.Replica> offered = leadWithCustomSelector();
+
+        broker.io.close((_, step) -> step.run());
+        consume();
+
+        assertThat(offered).isEmpty();
+    }
+
+    /// Returns the followers that the selector is offered from now on.
+    private List<ReplicaSelectorPlugin.Replica> leadWithCustomSelector() {
+        var offered = new ArrayList<ReplicaSelectorPlugin.Replica>();
+        broker.settings.put("replica.selector.class", "org.example.Selector");
+        broker.selectors =
+                _ ->
+                        (_, _, _, _, _, followers) -> {
+                            offered.addAll(followers);
+                            return BROKER;
+                        };
+        broker.start();
+        broker.publish(partition(BROKER, BROKER, 2));
+        broker.catchUpFollower();
+        return offered;
+    }
+
+    private void consume() {
+        TaskQueue loop = broker.peers.controlLoop();
+        var connection =
+                new ConnectionState(
+                        "id",
+                        "PLAINTEXT",
+                        ListenerRole.BROKER,
+                        InetAddress.getLoopbackAddress(),
+                        loop);
+        var context = new RequestContext((short) 17, 1, "app", 0, connection);
+        var topic =
+                new FetchRequest.FetchTopic()
+                        .topicId(TOPIC_ID)
+                        .partitions(List.of(new FetchRequest.FetchPartition()));
+        loop.execute(() -> {
+            var _ =
+                    broker.io
+                            .fetches()
+                            .fetch(
+                                    new FetchRequest().topics(List.of(topic)),
+                                    context.apiVersion(),
+                                    FetchAuthorization.ALLOW_ALL,
+                                    FetchAdmission.UNLIMITED,
+                                    requireNonNull(broker.io.customSelector()).begin(context, ""),
+                                    loop,
+                                    _ -> {});
+        });
+        broker.tasks.runDue();
     }
 
     private void follow() {

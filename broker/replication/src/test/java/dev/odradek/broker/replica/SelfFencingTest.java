@@ -35,9 +35,8 @@ class SelfFencingTest {
         "V3_6_IV2, /b, 1 2, false"
     })
     void fencesItselfOnlyIfThatLetsAnotherBrokerTakeOver(
-            String version, Path stalled, String isr, boolean isFenced) {
-        broker.start(
-                version.equals("V3_6_IV2") ? MetadataVersion.V3_6_IV2 : MetadataVersion.V3_7_IV2);
+            MetadataVersion version, Path stalled, String isr, boolean isFenced) {
+        broker.start(version);
         broker.publish(partition(brokers(isr).getFirst()).isr(brokers(isr)));
 
         stallUntilTimeout(stalled);
@@ -60,7 +59,7 @@ class SelfFencingTest {
         broker.start();
         broker.stall(METADATA);
 
-        broker.tasks.runUntil(() -> !broker.acceptsClients, FENCED_WITHIN_MS);
+        broker.tasks.runUntil(() -> !broker.listeners.acceptsClients, FENCED_WITHIN_MS);
 
         assertThat(broker.node.stalls().metadata().stalledMs()).isEqualTo(FAILURE_TIMEOUT_MS);
     }
@@ -122,12 +121,13 @@ class SelfFencingTest {
     }
 
     private void publishFencing() {
-        broker.publish(registration(BROKER).brokerEpoch(broker.epoch).fenced(true));
+        broker.publish(
+                registration(BROKER).brokerEpoch(broker.controller.brokerEpoch).fenced(true));
     }
 
     private void assertFenced(boolean isFenced) {
-        assertThat(broker.acceptsClients).as("accepts clients").isEqualTo(!isFenced);
-        assertThat(broker.heartbeats.getLast().wantFence())
+        assertThat(broker.listeners.acceptsClients).as("accepts clients").isEqualTo(!isFenced);
+        assertThat(broker.controller.heartbeats.getLast().wantFence())
                 .as("requests fencing")
                 .isEqualTo(isFenced);
     }

@@ -9,11 +9,9 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.NodeEnvironment;
-import dev.odradek.broker.dispatch.ListenerControl;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.ReplicaSelectorPlugin;
 import dev.odradek.broker.dispatch.RequestDispatcher;
-import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.metadata.ClusterMetadata;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataPublisher;
@@ -33,7 +31,6 @@ import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.replica.local.LogsPart;
 import dev.odradek.controller.config.ConfigControl;
-import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.node.LogDirectories;
@@ -50,17 +47,10 @@ import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimNetwork;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.SimTasks;
-import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
-import dev.odradek.wire.message.AssignReplicasToDirsRequest;
-import dev.odradek.wire.message.AssignReplicasToDirsResponse;
-import dev.odradek.wire.message.BrokerHeartbeatRequest;
-import dev.odradek.wire.message.BrokerHeartbeatResponse;
-import dev.odradek.wire.message.BrokerRegistrationRequest;
-import dev.odradek.wire.message.BrokerRegistrationResponse;
 import dev.odradek.wire.metadata.FeatureLevelRecord;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import dev.odradek.wire.metadata.PartitionRecord;
@@ -119,11 +109,8 @@ final class SimBroker implements AutoCloseable {
                             "metadata.log.dir", "/metadata",
                             "log.dir.failure.timeout.ms", Long.toString(FAILURE_TIMEOUT_MS)));
 
-    final List<BrokerHeartbeatRequest> heartbeats = new ArrayList<>();
-
-    /// The directories that the broker has reported for its replicas, in order.
-    final List<Uuid> reportedDirectories = new ArrayList<>();
-
+    final RecordingController controller = new RecordingController();
+    final RecordingListeners listeners = new RecordingListeners();
     final List<TopicPartition> lateLogs = new ArrayList<>();
 
     /// The messages with which the process would have exited.
@@ -131,8 +118,6 @@ final class SimBroker implements AutoCloseable {
 
     RemoteTier remote = RemoteTier.NONE;
     Function<String, ReplicaSelectorPlugin> selectors = _ -> (_, _, _, _, _, _) -> BROKER;
-    boolean acceptsClients;
-    long epoch = 100;
 
     NodeContext node;
     FakePeers peers;
@@ -192,8 +177,7 @@ final class SimBroker implements AutoCloseable {
         }
         logsPart = new LogsPart(node, Map.of());
         logs = logsPart.directories();
-        membership =
-                new MembershipPart(node, new ControllerClient(new RecordingController()), logs);
+        membership = new MembershipPart(node, new ControllerClient(controller), logs);
         replication = new ReplicationPart(node, logsPart, membership, remote);
         replication.onLateLogs(lateLogs::addAll);
         handovers = new HandoverPart(node, membership, replication);
@@ -217,9 +201,12 @@ final class SimBroker implements AutoCloseable {
     }
 
     void join() {
-        publish(registration(BROKER).brokerEpoch(epoch).logDirs(logs.directoryIds()));
+        publish(
+                registration(BROKER)
+                        .brokerEpoch(controller.brokerEpoch)
+                        .logDirs(logs.directoryIds()));
         await(membership.lifecycle().becomeReady());
-        acceptsClients = true;
+        listeners.serve(ListenerRole.BROKER);
         parts.onStarted();
     }
 
@@ -233,7 +220,7 @@ final class SimBroker implements AutoCloseable {
         node.metadata().betweenImages(parts::stop);
         tasks.runDue();
         parts.close((_, step) -> step.run());
-        logsPart.closeLogs(epoch);
+        logsPart.closeLogs(controller.brokerEpoch);
     }
 
     @SuppressWarnings("NullAway") // These parts use no client channels.
@@ -242,8 +229,7 @@ final class SimBroker implements AutoCloseable {
         var handles = new HandleCache(DirectoryStalls.watched(machine.disk().mount(), config), 100);
         var environment = new NodeEnvironment(clock, process, handles, random);
         List<Listener> controllers = config.listeners().advertisedController();
-        var listeners = new RecordingListeners();
-        Consumer<Throwable> exit = cause -> exits.add(cause.getMessage());
+        Consumer<Throwable> exit = cause -> exits.add(String.valueOf(cause.getMessage()));
         peers = new FakePeers(process.loop("network"));
         return new NodeContext(
                 config,
@@ -401,61 +387,5 @@ final class SimBroker implements AutoCloseable {
                 .filter(each -> each.path().equals(directory))
                 .forEach(each -> each.health().failed("an I/O error"));
         tasks.runDue();
-    }
-
-    /// Accepts registrations, heartbeats and directory assignments, but changes no metadata.
-    private final class RecordingController implements ControllerChannel {
-        @Override
-        public <Q extends Message, R extends Message> void send(
-                Api<Q, R> api, ControllerContext context, Q request, Consumer<R> onResponse) {
-            switch (request) {
-                case BrokerRegistrationRequest _ ->
-                        respond(onResponse, new BrokerRegistrationResponse().brokerEpoch(++epoch));
-                case BrokerHeartbeatRequest heartbeat -> {
-                    heartbeats.add(heartbeat);
-                    respond(
-                            onResponse,
-                            new BrokerHeartbeatResponse().isFenced(heartbeat.wantFence()));
-                }
-                case AssignReplicasToDirsRequest assignment -> {
-                    assignment.directories().forEach(each -> reportedDirectories.add(each.id()));
-                    respond(onResponse, new AssignReplicasToDirsResponse());
-                }
-                default -> {}
-            }
-        }
-
-        @SuppressWarnings("unchecked") // the response type matches the API of the request
-        private static <R extends Message> void respond(Consumer<R> onResponse, Message response) {
-            onResponse.accept((R) response);
-        }
-    }
-
-    private final class RecordingListeners implements ListenerControl {
-        @Override
-        public int port(String listener) {
-            return 1;
-        }
-
-        @Override
-        public void serve(ListenerRole role) {
-            acceptsClients = true;
-        }
-
-        @Override
-        public void serve(String listener) {}
-
-        @Override
-        public void rejectConnections(ListenerRole role) {}
-
-        @Override
-        public void suspend(ListenerRole role) {
-            acceptsClients = false;
-        }
-
-        @Override
-        public int connectionCount() {
-            return 0;
-        }
     }
 }

@@ -168,6 +168,22 @@ class TruncationGuardTest {
         assertThat(log().isDamaged()).isFalse();
     }
 
+    @Test
+    void sharedBatchBeforeTheDivergenceRefutesNothing() {
+        var guard = new TruncationGuard(cluster.replica(1, 0), 2);
+        int crc = new RecordBatchView().wrap(TestLogs.batch("a"), 0).crc();
+
+        long agreed =
+                guard.agreedUntil(
+                        new EpochEndOffset(0, 1),
+                        1,
+                        new TruncationGuard.BatchId(0, 1, 0, crc),
+                        true);
+
+        assertThat(agreed).isOne();
+        assertThat(alerts()).isZero();
+    }
+
     private void failOver(LeaderRecoveryState state) {
         failOver(state, 3);
     }

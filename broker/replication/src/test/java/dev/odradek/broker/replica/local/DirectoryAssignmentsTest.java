@@ -83,4 +83,17 @@ class DirectoryAssignmentsTest {
         tasks.runForMs(1_000);
         assertThat(reported).containsExactly(NEW);
     }
+
+    @Test
+    void backoffStartsOverAfterASuccess() {
+        for (int partition = 0; partition < 4; partition++) {
+            assignments.assign(TOPIC, partition, NEW, () -> {});
+            tasks.runDue();
+
+            respond(ErrorCode.NOT_CONTROLLER);
+
+            assertThat(callbacks).as("retried within a second").hasSize(1);
+            respond(ErrorCode.NONE);
+        }
+    }
 }

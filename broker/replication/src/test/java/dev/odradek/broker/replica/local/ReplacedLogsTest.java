@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.metadata.ClusterImage;
@@ -18,11 +19,13 @@ import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.OffsetForLeaderEpochRequest;
 import dev.odradek.wire.message.OffsetForLeaderEpochResponse;
 import dev.odradek.wire.metadata.PartitionRecord;
 import dev.odradek.wire.metadata.RegisterBrokerRecord;
 import dev.odradek.wire.metadata.TopicRecord;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +106,50 @@ class ReplacedLogsTest {
 
         end.errorCode(ErrorCode.NONE.code());
         assertThat(isKeptWith(TOPIC_ID, 2, 3)).isFalse();
+    }
+
+    @Test
+    void queriesALeaderForAllItsStrayLogsInOneRequest() {
+        var requests = new ArrayList<OffsetForLeaderEpochRequest>();
+        var several =
+                new ReplacedLogs(
+                        logs,
+                        (_, request) -> {
+                            requests.add(request);
+                            return new CompletableFuture<>();
+                        },
+                        () -> true);
+        var delta = new ImageDelta(ClusterImage.EMPTY);
+        for (String topic : List.of("a", "b")) {
+            var id = new Uuid(5, topic.charAt(0));
+            delta.replay(VersionedRecord.of(new TopicRecord().name(topic).topicId(id), 0));
+            for (int index = 0; index < 2; index++) {
+                delta.replay(
+                        VersionedRecord.of(
+                                new PartitionRecord()
+                                        .topicId(id)
+                                        .partitionId(index)
+                                        .leader(2)
+                                        .replicas(List.of(2))
+                                        .isr(List.of(2)),
+                                0));
+                several.add(
+                        List.of(
+                                new StrayLog(
+                                        new TopicPartition(topic, index),
+                                        id,
+                                        0,
+                                        1,
+                                        LeaderEpochs.EMPTY.assign(3, 0))));
+            }
+        }
+
+        several.check(delta.apply(Provenance.NONE));
+
+        assertThat(requests).hasSize(1);
+        assertThat(requests.getFirst().topics())
+                .extracting(topic -> topic.topic() + ": " + topic.partitions().size())
+                .containsExactly("a: 2", "b: 2");
     }
 
     private CompletableFuture<OffsetForLeaderEpochResponse> respond() {
