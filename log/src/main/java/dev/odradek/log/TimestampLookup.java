@@ -45,6 +45,7 @@ final class TimestampLookup {
         if (timestampMs == OffsetForTime.EARLIEST_PENDING_UPLOAD) {
             return withEpoch(firstPendingUpload());
         }
+        state.health.checkOpen();
         for (int attempt = 1; ; attempt++) {
             int truncations = state.truncations;
             try {

@@ -75,7 +75,7 @@ final class LogStateTest {
 
         assertRejectedWithoutDiskAccess(
                 each -> each.read(0, 100, ReadBound.LOG_END, true), "is closed");
-        assertThatThrownBy(() -> log.offsetForTimestamp(0)).isInstanceOf(LogFailureException.class);
+        assertRejectedWithoutDiskAccess(each -> each.offsetForTimestamp(0), "is closed");
         assertRejectedWithoutDiskAccess(
                 each -> each.tiering().abortedTransactions(0, 2), "is closed");
         assertRejectedWithoutDiskAccess(
