@@ -114,7 +114,7 @@ class BatchFileScanWindowTest {
         assertThat(files.takeReads()).isOne();
 
         try (var scan = scan(sizeBytes)) {
-            assertThat(scan.next() && scan.next() && scan.next()).isTrue();
+            assertThat(List.of(scan.next(), scan.next(), scan.next())).containsOnly(true);
             assertThat(scan.next()).isFalse();
             scan.verifyGapAtEnd();
             assertThat(scan.end()).isEqualTo(End.COMPLETE);
