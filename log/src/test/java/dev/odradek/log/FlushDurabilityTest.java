@@ -135,10 +135,14 @@ final class FlushDurabilityTest {
                                 }));
                     }
                 })) {
-            assertThat(files.syncsOf(maintenance()::flush)).containsOnlyOnce("FORCE 0.log");
-        }
+            List<String> syncs =
+                    files.syncsOf(() -> {
+                        maintenance().flush();
+                        assertThat(others.getFirst().join()).isEqualTo(2);
+                    });
 
-        assertThat(others.getFirst().join()).isEqualTo(2);
+            assertThat(syncs).containsOnlyOnce("FORCE 0.log");
+        }
     }
 
     @Test

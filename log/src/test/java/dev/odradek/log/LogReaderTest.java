@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests where a read ends, what it remembers for the next one, and how it meets damage.
+/// Tests where a read ends, which positions it caches, and how it handles damage.
 final class LogReaderTest {
     private static final int ALL = Integer.MAX_VALUE;
 
@@ -37,7 +37,7 @@ final class LogReaderTest {
     private final SimulatedLogFiles files = orders.files;
     private final PartitionLog log = orders.log;
 
-    private void assertMeetsDamage(long offset, ReadBound bound) {
+    private void assertReadFailsWithDamage(long offset, ReadBound bound) {
         assertThatThrownBy(() -> orders.read(offset, ALL, bound))
                 .isInstanceOfSatisfying(
                         LogFailureException.class,
@@ -181,7 +181,7 @@ final class LogReaderTest {
         orders.append(2);
         files.corruptByte(1, 6);
 
-        assertMeetsDamage(1, ReadBound.HIGH_WATERMARK);
+        assertReadFailsWithDamage(1, ReadBound.HIGH_WATERMARK);
     }
 
     @Test
@@ -189,7 +189,7 @@ final class LogReaderTest {
         orders.appendSegments(4, 1);
         files.shorten("0.log", 2 * BATCH_BYTES);
 
-        assertMeetsDamage(3, ReadBound.LOG_END);
+        assertReadFailsWithDamage(3, ReadBound.LOG_END);
     }
 
     @Test
@@ -201,7 +201,7 @@ final class LogReaderTest {
         files.delete(SegmentFiles.INVENTORY);
         orders.restart();
 
-        assertMeetsDamage(3, ReadBound.LOG_END);
+        assertReadFailsWithDamage(3, ReadBound.LOG_END);
     }
 
     @Test

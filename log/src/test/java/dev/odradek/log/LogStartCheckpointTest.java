@@ -88,7 +88,7 @@ final class LogStartCheckpointTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"during", "after", "fully"})
-    void truncationTakesTheDurableOffsetBack(String when) {
+    void truncationLowersTheDurableOffset(String when) {
         if (when.equals("during")) {
             checkpoints.afterLogStartWrite = () -> log.truncateTo(2);
         }

@@ -83,7 +83,7 @@ final class LogStateTest {
     }
 
     @Test
-    void highWatermarkReportsOnlyAnAdvance() {
+    void highWatermarkDoesNotAdvanceBeyondTheLogEnd() {
         orders.append(2);
 
         assertThat(log.highWatermark(3)).isFalse();

@@ -33,13 +33,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// One log on a simulated disk, without a node around it. Its background tasks run only in
 /// [#runTasks], and the disk keeps any subset of the unsynced directory changes at a power cut.
-/// Closing the fixture checks that the log has left no file open.
+/// Closing the fixture checks that the log has left no file open, and that it has made the call
+/// that a [SimulatedLogFiles#before] step waits for.
 final class SimulatedLog implements AutoCloseable {
     static final Path DIRECTORY = Path.of("/data/orders-0");
     static final Uuid TOPIC_ID = new Uuid(1, 2);
@@ -167,7 +169,7 @@ final class SimulatedLog implements AutoCloseable {
                 log.config().with(new CompactionConfig(true, 60_000, 0, Long.MAX_VALUE, 0.5)));
     }
 
-    /// Has the segment with this offset inspected, and expects damage.
+    /// Inspects the segment that contains this offset, and checks that it is damaged.
     SegmentRepair locateDamage(long offset) throws IOException {
         log.repair().suspect(offset, "a test has changed it");
         SegmentRepair repair = log.repair().damaged().getFirst();
@@ -273,6 +275,7 @@ final class SimulatedLog implements AutoCloseable {
         log.maintenance().abandon();
         handles.close();
         disk.checkFilesClosed(handles.disk());
+        files.checkStepHasRun();
     }
 
     /// Returns the result of a call on a thread that holds none of the log's locks.
@@ -289,7 +292,7 @@ final class SimulatedLog implements AutoCloseable {
                 CompletableFuture.supplyAsync(
                         call, task -> threads.add(Thread.ofPlatform().daemon().start(task)));
         while (!result.isDone() && threads.getFirst().getState() != Thread.State.WAITING) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(100_000);
         }
         return result;
     }

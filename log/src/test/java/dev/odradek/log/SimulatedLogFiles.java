@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
@@ -28,7 +29,7 @@ final class SimulatedLogFiles {
 
     private final SimDisk disk;
     private final Path directory;
-    // The directory's files that any call has named, including those that are deleted since.
+    // The directory's files that any call has named, including those that were deleted later.
     private final Set<String> seen = new TreeSet<>();
     private final List<String> calls = new ArrayList<>();
     private String awaitedCall = "";
@@ -121,6 +122,10 @@ final class SimulatedLogFiles {
     void before(DiskCall call, String name, Step step) {
         awaitedCall = call + " " + name;
         awaitedStep = step;
+    }
+
+    void checkStepHasRun() {
+        assertThat(awaitedCall).as("the call that a step still waits for").isEmpty();
     }
 
     void fail(DiskCall call, String name, DiskError error) {

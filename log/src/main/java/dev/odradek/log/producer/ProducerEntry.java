@@ -163,8 +163,9 @@ public final class ProducerEntry {
     /// Kafka does, would drop its records. Rejecting a true retry only aborts its transaction.
     ///
     /// No producer retries a batch of an ended transaction. Within the open one, a later producer
-    /// starts at sequence 0, and its records have other timestamps. Log append time hides those, so
-    /// the newest batch must then be compared.
+    /// starts at sequence 0, and its records have other timestamps. Log append time overwrites the
+    /// timestamps, so a match with the newest batch is then decided by comparing the records; see
+    /// [#newestOpenBatchLike].
     private boolean mayBeOfLaterProducer(RecordBatchView retry, SequenceRange original) {
         boolean mayDiffer =
                 retry.isLogAppendTime()

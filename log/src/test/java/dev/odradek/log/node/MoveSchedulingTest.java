@@ -132,7 +132,8 @@ final class MoveSchedulingTest {
         moves().pace(true, segmentBytes());
         PartitionLog source = node.log(0);
         node.move(0, B);
-        node.tasks.runUntil(() -> node.future(0).logEndOffset() == SEGMENTS - 1, 60_000);
+        assertThat(node.tasks.runUntil(() -> node.future(0).logEndOffset() == SEGMENTS - 1, 60_000))
+                .isTrue();
         node.tasks.runDue();
 
         switch (setback) {
