@@ -50,9 +50,9 @@ public record Mirroring(String name, int partitions, int batches) implements Sta
                 // The warm-up copies live traffic, then a backlog.
                 write(source, topic, records);
                 awaitCopy(copier, target, topic, records);
-                copier.signal("STOP");
+                copier.pause();
                 write(source, topic, records);
-                copier.signal("CONT");
+                copier.resume();
                 awaitCopy(copier, target, topic, records);
 
                 measure(copier, source, target, topic, records);
@@ -77,7 +77,7 @@ public record Mirroring(String name, int partitions, int batches) implements Sta
             throws MeasurementRejectedException {
         long sourceBytes = sizeBytes(source);
         long targetBytes = sizeBytes(target);
-        copier.signal("STOP");
+        copier.pause();
         write(source, topic, records);
         double gigabytes = (sizeBytes(source) - sourceBytes) / 1e9;
 
@@ -85,7 +85,7 @@ public record Mirroring(String name, int partitions, int batches) implements Sta
         ProcessorTime copierBefore = process.cpuTime();
         ProcessorTime targetBefore = target.cpuTime();
         long start = System.nanoTime();
-        copier.signal("CONT");
+        copier.resume();
         awaitCopy(copier, target, topic, records);
         double rate = gigabytes * 1e3 / secondsSince(start);
         ProcessorTime own = process.cpuTime().minus(copierBefore);
