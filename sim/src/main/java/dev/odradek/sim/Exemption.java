@@ -255,7 +255,7 @@ public enum Exemption {
 
     OFFSETS_FROM_REPLACED_COORDINATOR(
             "OffsetsMatchOutput",
-            "A consumer without membership fetches offsets from a coordinator that does not know of its successor yet; it asks again",
+            "A consumer without membership fetches offsets from a coordinator that does not know of its successor yet; it fetches them again",
             "As in Kafka, a read writes nothing, so it may miss the successor's commits, as durability.md states"),
 
     HEARTBEAT_TO_REPLACED_COORDINATOR(

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.disk.DiskThresholds;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
@@ -20,8 +21,6 @@ import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.metadata.BalancerMode;
 import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ClusterImage;
-import dev.odradek.metadata.LeaderRecoveryState;
-import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.RecordBytes;
 import dev.odradek.wire.message.FetchRequest;
@@ -230,19 +229,7 @@ class FetchResultTest {
 
     /// Makes the follower a replica that the balancer is adding.
     private void pace(Partition partition) {
-        partition.apply(
-                new PartitionRegistration(
-                        REPLICAS,
-                        List.of(),
-                        List.of(BROKER),
-                        List.of(),
-                        List.of(FOLLOWER),
-                        BROKER,
-                        LeaderRecoveryState.RECOVERED,
-                        0,
-                        1,
-                        List.of(),
-                        List.of()));
+        partition.apply(TestLogs.addingSecondReplica());
         node.throttle
                 .pace()
                 .onImage(

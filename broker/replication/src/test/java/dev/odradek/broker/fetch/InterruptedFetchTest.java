@@ -134,7 +134,7 @@ class InterruptedFetchTest {
                         () -> ClusterImage.EMPTY,
                         node.tasks,
                         () -> 1)) {
-            // The first version that can name a preferred read replica.
+            // Version 11 is the first that can name a preferred read replica.
             node.selection =
                     requireNonNull(
                             selector.begin(

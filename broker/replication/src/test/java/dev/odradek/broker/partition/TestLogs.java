@@ -191,6 +191,22 @@ public final class TestLogs implements AutoCloseable {
         return partition;
     }
 
+    /// Returns the state of a partition that broker 1 leads while a reassignment adds broker 2.
+    public static PartitionRegistration addingSecondReplica() {
+        return new PartitionRegistration(
+                List.of(BROKER, 2),
+                List.of(),
+                List.of(BROKER),
+                List.of(),
+                List.of(2),
+                BROKER,
+                LeaderRecoveryState.RECOVERED,
+                0,
+                1,
+                List.of(),
+                List.of());
+    }
+
     public static PartitionRegistration registration(
             int leader, int leaderEpoch, List<Integer> replicas, List<Integer> isr) {
         return new PartitionRegistration(

@@ -239,7 +239,8 @@ class PartitionBackoffTest {
         assertNextFetch(0, 0);
     }
 
-    /// Only then is the next response to a request that was sent after the records were read.
+    /// Rejoining ensures that the next response is for a request that was sent after the leader
+    /// read the deferred records.
     @Test
     void deferredRecordsMakeThePartitionRejoinTheSessionAtOnce() {
         follower.follow(follower.create(0, 0));

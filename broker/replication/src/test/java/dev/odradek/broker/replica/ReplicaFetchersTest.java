@@ -9,11 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.metadata.BalancerMode;
 import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ClusterImage;
-import dev.odradek.metadata.LeaderRecoveryState;
-import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,19 +144,7 @@ class ReplicaFetchersTest {
     }
 
     private void beginPacedReassignment() {
-        partition.apply(
-                new PartitionRegistration(
-                        ScriptedFollower.REPLICAS,
-                        List.of(),
-                        List.of(1),
-                        List.of(),
-                        List.of(2),
-                        1,
-                        LeaderRecoveryState.RECOVERED,
-                        0,
-                        1,
-                        List.of(),
-                        List.of()));
+        partition.apply(TestLogs.addingSecondReplica());
         follower.throttle
                 .pace()
                 .onImage(

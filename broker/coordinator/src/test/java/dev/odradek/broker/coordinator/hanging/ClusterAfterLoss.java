@@ -79,7 +79,7 @@ final class ClusterAfterLoss implements AutoCloseable {
     final TestCluster metadata;
     final PeerChannels channels;
     final ClusterInquiry inquiry;
-    final ScriptedCoordinator coordinator;
+    final ProducerCoordinator coordinator;
 
     private final FakePeers peers = new FakePeers(tasks.queue("loop", 1_000));
     private final TestLogs storage = TestLogs.inMemory(tasks);
@@ -112,7 +112,7 @@ final class ClusterAfterLoss implements AutoCloseable {
                         30_000);
         inquiry = new ClusterInquiry(client, queue, _ -> STATE_PARTITION);
         coordinator =
-                new ScriptedCoordinator(
+                new ProducerCoordinator(
                         open(InternalTopics.TRANSACTION_STATE, STATE_PARTITION), clock);
     }
 

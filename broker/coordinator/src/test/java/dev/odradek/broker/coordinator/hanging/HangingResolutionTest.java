@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HangingResolutionTest {
     @AutoClose private final MonitoredBroker broker = new MonitoredBroker();
     private final ClusterAfterLoss cluster = broker.cluster;
-    private final ScriptedCoordinator coordinator = cluster.coordinator;
+    private final ProducerCoordinator coordinator = cluster.coordinator;
     private final ProducerLog orders = cluster.local().write("data5", WRITTEN_MS).failOver();
     private final ProducerLog other = cluster.ledBy(2);
 
@@ -128,7 +128,7 @@ class HangingResolutionTest {
         coordinator.log(5, EMPTY);
         runFirstCheck();
 
-        cluster.runForMs(ScriptedCoordinator.TIMEOUT_MS - 1);
+        cluster.runForMs(ProducerCoordinator.TIMEOUT_MS - 1);
         assertThat(coordinator.producerEpoch()).isEqualTo(5);
         assertThat(orders.contents()).isEqualTo("data5");
         assertThat(broker.hangingPartitions()).isZero();
@@ -155,7 +155,7 @@ class HangingResolutionTest {
     void doesNotFenceAProducerThatBecomesActiveDuringTheSearch(boolean inThisPartition) {
         coordinator.log(5, EMPTY);
         runFirstCheck();
-        cluster.runForMs(ScriptedCoordinator.TIMEOUT_MS - 1);
+        cluster.runForMs(ProducerCoordinator.TIMEOUT_MS - 1);
         cluster.intercept(
                 DescribeProducersResponse.class,
                 _ -> {

@@ -129,7 +129,7 @@ final class MonitoredBroker implements AutoCloseable {
     boolean delaysNextEpoch(ProducerLog log) {
         var writer =
                 new ClientTransaction(
-                        ScriptedCoordinator.TRANSACTIONAL_ID,
+                        ProducerCoordinator.TRANSACTIONAL_ID,
                         PRODUCER,
                         (short) 6,
                         TransactionSupport.BROKER_ADDS_PARTITIONS);
@@ -141,7 +141,7 @@ final class MonitoredBroker implements AutoCloseable {
     /// Lets the coordinator's abort marker of producer epoch 6 arrive, and runs the check that it
     /// may cause.
     Admission admitAbort(ProducerLog log) {
-        var marker = new EndTxnMarker(false, ScriptedCoordinator.CURRENT_EPOCH);
+        var marker = new EndTxnMarker(false, ProducerCoordinator.CURRENT_EPOCH);
         Admission admission =
                 holds.admit(log.partition, new TransactionEnd(PRODUCER, (short) 6, marker, 2));
         cluster.runForMs(0);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The transaction coordinator of [ProducerLog#PRODUCER]. The test writes its log, and the last
 /// record is its state.
-final class ScriptedCoordinator {
+final class ProducerCoordinator {
     static final String TRANSACTIONAL_ID = "payments";
     static final int TIMEOUT_MS = 5_000;
 
@@ -42,19 +42,19 @@ final class ScriptedCoordinator {
     private long timeMs = 500_000;
     private @Nullable TransactionLogValue last;
 
-    ScriptedCoordinator(ProducerLog log, Clock clock) {
+    ProducerCoordinator(ProducerLog log, Clock clock) {
         this.log = log;
         this.clock = clock;
     }
 
     /// Gives the following records the current coordinator epoch and the current time.
-    ScriptedCoordinator failOver() {
+    ProducerCoordinator failOver() {
         log.lead(CURRENT_EPOCH);
         timeMs = clock.wallMs();
         return this;
     }
 
-    ScriptedCoordinator log(int epoch, TransactionState state, ProducerLog... partitions) {
+    ProducerCoordinator log(int epoch, TransactionState state, ProducerLog... partitions) {
         var topic =
                 new TransactionLogValue.PartitionsSchema()
                         .topic(TestLogs.TOPIC)
