@@ -309,6 +309,11 @@ public enum Exemption {
             "A record of a consumer, or of a replica outside the ISR that has seen an unclean election, has a later epoch in a damaged leader-epoch-checkpoint",
             "No checksum covers that file. Only followers compare batches with the leader, and not after an unclean election"),
 
+    SCRUB_FINDS_WRONG_EPOCH(
+            "ProgressWhenHealed, LogsMatch",
+            "One replica does not serve the records to which its damaged leader-epoch-checkpoint gives a later epoch",
+            "Its batches may be the wrong ones, so it gives up its leadership and asks to be replaced, as runbook-disks.md says"),
+
     INTERRUPTED_REMOTE_START(
             "CommittedEpochsAgree",
             "A replica outside the ISR and ELR has no epoch for its remote records, and no local record",

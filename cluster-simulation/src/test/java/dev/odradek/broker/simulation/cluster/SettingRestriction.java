@@ -148,16 +148,9 @@ record SettingRestriction(
                                     10_000,
                                     "the checks wait for retention and the scrub")
                             .onlyWith(Trait.TIERING, Trait.SCRUB),
-                    atMost(
-                                    "remote\\.log\\.manager\\.task\\.interval\\.ms",
-                                    3_000,
-                                    "an abandoned copy is deleted after ten intervals")
-                            .onlyWith(Trait.TIERING),
-                    atLeast(
-                                    "remote\\.log\\.manager\\.task\\.interval\\.ms",
-                                    400,
-                                    "a late upload must end within ten intervals")
-                            .onlyWith(Trait.TIERING),
+                    leaveOut(
+                            "remote\\.log\\.manager\\.task\\.interval\\.ms",
+                            "ten intervals must outlast a late upload, and end within the recovery"),
                     atMost(
                                     "replica\\.fetch\\.min\\.bytes",
                                     1,

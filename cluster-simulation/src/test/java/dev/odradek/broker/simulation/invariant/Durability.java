@@ -9,6 +9,7 @@ import dev.odradek.controller.balance.slow.SlownessStatus.State;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
 import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -90,6 +91,14 @@ public final class Durability implements MissingRecords {
     @Override
     public boolean hasWrongEpoch(TopicPartition partition, long offset) {
         return of(partition).map(each -> each.exposure.hasWrongEpoch(offset)).orElse(false);
+    }
+
+    /// Whether the scrub has found the batches to which a replica's checkpoint gives a wrong epoch.
+    public boolean awaitsReplacement(PartitionLog log) {
+        return Exemption.SCRUB_FINDS_WRONG_EPOCH.appliesIf(
+                log.repair().unavailable().stream()
+                        .anyMatch(range ->
+                                hasWrongEpoch(log.topicPartition(), range.untilOffset() - 1)));
     }
 
     @Override

@@ -68,6 +68,9 @@ public final class ReplicaContents {
     public void check(List<ClusterNode> nodes) {
         for (ClusterNode node : nodes) {
             for (Partition partition : node.partitions()) {
+                if (durability.awaitsReplacement(partition.log())) {
+                    continue;
+                }
                 var content =
                         new Committed(
                                 partition.log().localStartOffset(), committed(partition.log()));

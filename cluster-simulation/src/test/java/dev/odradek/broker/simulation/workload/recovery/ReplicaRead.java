@@ -17,6 +17,7 @@ import java.util.TreeMap;
 final class ReplicaRead implements RecordSink {
     private final ClusterNode node;
     private final Partition replica;
+    private final Durability durability;
     private final PartitionReader reader;
     private final Map<Long, Long> values = new TreeMap<>();
     private final boolean hasHistory;
@@ -26,6 +27,7 @@ final class ReplicaRead implements RecordSink {
         TopicPartition name = replica.topicPartition();
         this.node = node;
         this.replica = replica;
+        this.durability = durability;
         this.reader = new PartitionReader(name, client, this, false, durability);
         this.hasHistory = ClusterPlan.TOPICS.contains(name.topic());
         long committed = durability.committed(replica.topicId(), name.partition());
@@ -49,9 +51,11 @@ final class ReplicaRead implements RecordSink {
         position = offset;
     }
 
-    /// Whether everything is read, or a late reassignment has removed the replica.
+    /// Whether everything is read, a late reassignment has removed the replica, or it awaits one.
     boolean isDone() {
-        return reader.isDone() || !node.partitions().contains(replica);
+        return reader.isDone()
+                || !node.partitions().contains(replica)
+                || durability.awaitsReplacement(replica.log());
     }
 
     void check(History history) {
