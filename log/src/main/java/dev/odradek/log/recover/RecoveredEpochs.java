@@ -142,8 +142,11 @@ final class RecoveredEpochs {
             // epoch checkpoint.
             LeaderEpochs atShutdown = summary.epochs().truncateFromEnd(endOffset);
             long from = Math.max(startOffset, summary.logStartOffset());
+            // The copy of a compacted log has no epoch for the offsets before its first batch.
+            long firstKnown =
+                    known.earliest() instanceof EpochEntry first ? first.startOffset() : from;
             if (atShutdown.divergence(known, from) < endOffset
-                    && atShutdown.epochForOffset(from) >= 0
+                    && atShutdown.epochForOffset(Math.max(from, firstKnown)) >= 0
                     && outdated.confirms(atShutdown, endOffset)) {
                 return atShutdown;
             }

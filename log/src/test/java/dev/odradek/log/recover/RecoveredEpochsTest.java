@@ -79,6 +79,20 @@ final class RecoveredEpochsTest {
         assertEpochs(stored(), expected);
     }
 
+    /// The first batch of a compacted copy can be after its log start offset.
+    @ParameterizedTest
+    @CsvSource({"1@0 2@3, 1@0", "1@1 2@3, 1@1"})
+    void epochsOfTheCleanShutdownReplaceAnOutdatedCheckpoint(String atShutdown, String outdated)
+            throws IOException {
+        log.segment(0, withEpochs(1, "1 1 2"));
+        log.checkpoint(atShutdown);
+        log.recoveryPoint = 4;
+        log.summarize();
+        log.checkpoint(outdated);
+
+        assertEpochs(log.recover().epochs(), atShutdown);
+    }
+
     @Test
     void checkpointedStartOfATieredLogBringsBackEarlierEpochs() throws IOException {
         segments(0, "1 1 | 2 2");
