@@ -306,8 +306,8 @@ public enum Exemption {
             "Only local batches can restore them at startup"),
     LEADER_HAS_WRONG_EPOCH(
             "NoTruncationSeen, HighWatermarkMonotone, NoNeedlessTruncation",
-            "A record of a consumer, or of a replica outside the ISR that has seen an unclean election, has a later epoch in a damaged leader-epoch-checkpoint",
-            "No checksum covers that file. Only followers compare batches with the leader, and not after an unclean election"),
+            "A damaged leader-epoch-checkpoint gives a later epoch to a record of a consumer, or of a replica outside the ISR that has seen an unclean election or cuts no undeleted record below its high watermark",
+            "No checksum covers that file. Only followers compare batches with the leader, only committed ones, and not after an unclean election"),
 
     SCRUB_FINDS_WRONG_EPOCH(
             "ProgressWhenHealed, LogsMatch",
@@ -458,8 +458,8 @@ public enum Exemption {
             "That gives up its missing records, and is how the operator releases the groups"),
     COMPARED_BATCH_GONE(
             "NoSilentGap",
-            "a source that has changed its history and has no batch where the last copied one was",
-            "A restarted copier has nothing to compare, which the manual states"),
+            "a source that has changed its history and has no batch where the last copied one was; without topic IDs, also one of which nothing is copied yet",
+            "A copier that has missed the change has nothing to compare, which the manual states"),
     SCHEMAS_LOST(
             "OneSchemaPerId, SerialHistory, ReadYourWrites, CompactionIsInvisible, ReferencesResolve",
             "the registry, once its topic has lost committed records as permitted",

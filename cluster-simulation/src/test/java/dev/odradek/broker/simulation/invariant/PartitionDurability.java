@@ -128,9 +128,13 @@ public final class PartitionDurability {
 
     /// Whether a replica that has cut these offsets is in the state of
     /// [Exemption#LEADER_HAS_WRONG_EPOCH]. Any other must compare its records with the leader's.
-    boolean mayObeyWrongEpoch(Partition replica, long fromOffset, long untilOffset) {
+    ///
+    /// @param highWatermark the replica's, before the cut
+    boolean mayObeyWrongEpoch(
+            Partition replica, long fromOffset, long untilOffset, long highWatermark) {
+        boolean hasNothingToCompare = highWatermark <= Math.max(fromOffset, deleted.retainedFrom());
         return !replica.mayBeInSync()
-                && replica.hasSeenUncleanElection()
+                && (replica.hasSeenUncleanElection() || hasNothingToCompare)
                 && exposure.hasWrongEpochIn(fromOffset, untilOffset);
     }
 

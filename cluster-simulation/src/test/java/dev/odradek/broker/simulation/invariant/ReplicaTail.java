@@ -28,6 +28,7 @@ public final class ReplicaTail {
     private LeaderEpochs epochs = LeaderEpochs.EMPTY;
     private long localStart;
     private long end;
+    private long highWatermark;
     // The leader epoch that the replica had when its end last changed.
     private int leaderEpoch;
 
@@ -61,6 +62,7 @@ public final class ReplicaTail {
         epochs = current.epochs();
         localStart = current.localStartOffset();
         end = current.logEndOffset();
+        highWatermark = current.highWatermark();
     }
 
     private void checkTruncation(Partition replica, int currentEpoch) {
@@ -81,7 +83,7 @@ public final class ReplicaTail {
                         || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
                                 known.mayRestartCopy(node.id, current))
                         || Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
-                                known.mayObeyWrongEpoch(replica, newEnd, end))
+                                known.mayObeyWrongEpoch(replica, newEnd, end, highWatermark))
                         || Exemption.REPLICA_CREATED_AGAIN.appliesIf(isAnotherCopy(current)),
                 NO_NEEDLESS_TRUNCATION,
                 "%s has cut %s from offset %d to %d with %s, under the leaders %s",

@@ -345,7 +345,7 @@ public final class ReplicationLedger {
                         !partition.mayBeInSync()
                                 && known.exposure.isImpairedBefore(node.id, highWatermark + 1))
                 || Exemption.LEADER_HAS_WRONG_EPOCH.appliesIf(
-                        known.mayObeyWrongEpoch(partition, highWatermark, seen.peak));
+                        known.mayObeyWrongEpoch(partition, highWatermark, seen.peak, seen.peak));
     }
 
     private static boolean isDeletedWithoutEpoch(

@@ -206,7 +206,7 @@ public final class MirroredPartition {
                                     || each.expiredTombstones.stream()
                                             .anyMatch(entry -> liveKeys.contains(entry.key())));
             ViolationException.check(
-                    !isNeeded || (last == null && each.isBeforeLogStart),
+                    !isNeeded || (last == null && isBeforeCopy(each, logStart)),
                     NO_SILENT_GAP,
                     "%s lacks %s with %s, after %s",
                     name,
@@ -226,6 +226,15 @@ public final class MirroredPartition {
                     copied,
                     each);
         }
+    }
+
+    /// Whether a copy that has no batch yet may begin after this one.
+    private boolean isBeforeCopy(SourceBatch batch, long logStart) {
+        return batch.isBeforeLogStart
+                || Exemption.COMPARED_BATCH_GONE.appliesIf(
+                        source.isOld
+                                && source.mayHalt(name.topic())
+                                && batch.baseOffset() < logStart);
     }
 
     void checkNoOpenTransaction() {

@@ -19,8 +19,8 @@ public final class ObservedPartition {
     public static final NamedInvariant COMMITTED_READABLE =
             NamedInvariant.of("CommittedRecordsReadable");
 
-    // A batch of one record, or a marker.
-    private static final int BYTES_PER_OFFSET_MAX = 80;
+    // A batch of one record, with the frame of a compression codec.
+    private static final int BYTES_PER_OFFSET_MAX = 110;
 
     final RemotePartitionId id;
     final LogBranches branches = new LogBranches();
