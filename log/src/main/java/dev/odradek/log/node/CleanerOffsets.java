@@ -88,12 +88,19 @@ final class CleanerOffsets implements CleanerCheckpoints {
         return valid;
     }
 
+    /// Ignores the entries of other directories, which belong to future logs or failed moves.
     @Override
     public synchronized @Nullable Long cleanedUpTo(TopicPartition partition) {
-        for (Map<TopicPartition, Long> each : offsets.values()) {
-            Long offset = each.get(partition);
-            if (offset != null) {
-                return offset;
+        LogDirectory directory = directoryOf(partition);
+        return directory == null ? null : cleanedUpTo(directory, partition);
+    }
+
+    private @Nullable LogDirectory directoryOf(TopicPartition partition) {
+        if (logs.apply(partition) instanceof PartitionLog current) {
+            for (LogDirectory directory : directories) {
+                if (directory.contains(current)) {
+                    return directory;
+                }
             }
         }
         return null;
@@ -117,16 +124,12 @@ final class CleanerOffsets implements CleanerCheckpoints {
     /// @return the log's directory, or null if the log has changed since the snapshot
     private synchronized @Nullable LogDirectory putIfCurrent(
             CleanableLog cleaned, LogSnapshot snapshot, long offset) {
-        PartitionLog found = logs.apply(cleaned.topicPartition());
-        if (found != null && cleaned.isUnchangedSince(snapshot)) {
-            for (LogDirectory directory : directories) {
-                if (directory.contains(found)) {
-                    offsetsIn(directory).put(cleaned.topicPartition(), offset);
-                    return directory;
-                }
-            }
+        LogDirectory directory = directoryOf(cleaned.topicPartition());
+        if (directory == null || !cleaned.isUnchangedSince(snapshot)) {
+            return null;
         }
-        return null;
+        offsetsIn(directory).put(cleaned.topicPartition(), offset);
+        return directory;
     }
 
     /// Lowers the checkpoint after a truncation, because new records at or after `offset` will be

@@ -709,6 +709,25 @@ final class LogMoveTest {
     }
 
     @Test
+    void cleanerIgnoresTheOffsetOfAFailedMove() throws IOException {
+        node.config = CleanedLog.COMPACT;
+        CleanedLog.append(node.start(), batch().pairs("a=1"), batch().pairs("a=2"));
+        node.move(B);
+        awaitMove();
+        node.log().roll();
+        node.disk.fail(
+                DiskCall.CREATE_DIRECTORY, path -> path.startsWith(A), 1, DiskError.INPUT_OUTPUT);
+        node.move(A);
+        node.tasks.runForMs(10_000);
+        var cleaner = node.directories.cleaner();
+        cleaner.start(new CleanerLimits(true, 0, 1 << 20, 0.9, 1 << 16, Double.MAX_VALUE, 15_000));
+
+        assertThat(node.logDirectory()).isEqualTo(B);
+        assertThat(cleaner.cleanOne()).isTrue();
+        assertThat(cleaner.cleanOne()).isFalse();
+    }
+
+    @Test
     void flushOfSourceThatIsPendingAtTheSwapFailsNoDirectory() throws IOException {
         startWith(10);
         node.beforeSwap = () -> node.log().roll();
