@@ -16,6 +16,8 @@ import java.lang.foreign.ValueLayout;
 final class OffsetMap implements AutoCloseable {
     static final int SLOT_BYTES = 24;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
+    // A sparser table would take more memory without being faster.
+    private static final double USEFUL_LOAD_MIN = 0.1;
 
     private final Arena arena = Arena.ofShared();
     private final MemorySegment slots;
@@ -39,15 +41,11 @@ final class OffsetMap implements AutoCloseable {
     /// @param keysMax an upper bound on the number of keys
     static OffsetMap within(long memoryBytes, double loadFactor, long keysMax) {
         long slotsMax = Math.min(memoryBytes, Integer.MAX_VALUE) / SLOT_BYTES;
-        long entriesMax = (long) (slotsMax * loadFactor);
-        if (entriesMax >= slotsMax) {
-            entriesMax = slotsMax - 1;
-        }
-        if (keysMax < entriesMax) {
-            long slots = (long) (keysMax / Math.min(1, loadFactor)) + 2;
-            return new OffsetMap(Math.min(slotsMax, slots), Math.max(1, keysMax));
-        }
-        return new OffsetMap(Math.max(2, slotsMax), Math.max(1, entriesMax));
+        long entriesMax = Math.min(slotsMax - 1, (long) (slotsMax * loadFactor));
+        long entries = Math.max(1, Math.min(keysMax, entriesMax));
+        double load = loadFactor > USEFUL_LOAD_MIN ? Math.min(1, loadFactor) : USEFUL_LOAD_MIN;
+        long slots = Math.min(slotsMax, (long) (entries / load) + 2);
+        return new OffsetMap(Math.max(2, slots), entries);
     }
 
     /// Whether the map has no room for another key.

@@ -88,6 +88,16 @@ final class OffsetMapTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(doubles = {-1, 0, 1e-9, Double.NaN})
+    void mapOfOneKeyIsSmallWithAnyMemoryLimit(double loadFactor) {
+        try (var map = OffsetMap.within(Long.MAX_VALUE, loadFactor, 100)) {
+            map.put(hashOf(1), 1);
+
+            assertThat(map.utilization()).isGreaterThan(0.05);
+        }
+    }
+
     @Test
     void closeFreesTheMemory() {
         var map = new OffsetMap(2, 1);

@@ -46,6 +46,7 @@ public final class CleanerSettings {
 
     public static final Setting<Double> LOG_CLEANER_IO_BUFFER_LOAD_FACTOR =
             TABLE.doubleOf("log.cleaner.io.buffer.load.factor", 0.9)
+                    .whenNotPositive(0.9)
                     .clusterWide()
                     .doc(
                             "The maximum fill ratio of the cleaner's key map. A higher ratio"
