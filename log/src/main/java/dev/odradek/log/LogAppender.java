@@ -193,7 +193,7 @@ final class LogAppender {
         state.segments = state.segments.with(segment);
         state.end = new End(end.offset(), segment, 0);
         producers.endOffset(baseOffset);
-        flush.flushRolledSoon(baseOffset, snapshot());
+        flush.flushRolledSoon(state.end.offset(), snapshot());
         LogMoment.SEGMENT_ROLLED.reach();
         return segment;
     }
@@ -214,7 +214,7 @@ final class LogAppender {
         } catch (IOException e) {
             throw state.health.failedPartway("removing the empty segment " + unused.logFile(), e);
         }
-        flush.flushRolledSoon(baseOffset, snapshot());
+        flush.flushRolledSoon(state.end.offset(), snapshot());
         return segment;
     }
 

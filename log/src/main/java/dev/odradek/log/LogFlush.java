@@ -638,21 +638,23 @@ final class LogFlush {
 
     /// Schedules a flush of everything before a newly rolled segment.
     ///
-    /// @param snapshot the producer state snapshot at `baseOffset`, or null if there is none
-    void flushRolledSoon(long baseOffset, @Nullable Path snapshot) {
+    /// @param endOffset the log end offset at the roll. The offsets of a gap before the new segment
+    ///   must not count as flushed, because the log ends before them if their next batch is lost
+    /// @param snapshot the producer state snapshot at the new segment, or null if there is none
+    void flushRolledSoon(long endOffset, @Nullable Path snapshot) {
         scheduler.run(() -> {
             try {
                 if (snapshot != null) {
                     forceSnapshot(snapshot);
                 }
                 LogMoment.ROLLED_SEGMENT_FLUSHING.reach();
-                flushUpTo(baseOffset);
+                flushUpTo(endOffset);
                 advanceRollMark();
                 updateInventory();
             } catch (NoSuchFileException e) {
                 // The partition was deleted in the meantime.
             } catch (IOException e) {
-                state.health.failed("flush up to offset " + baseOffset, e);
+                state.health.failed("flush up to offset " + endOffset, e);
             }
             // A full disk can fail the flush, and needs the copy of the segment most.
             Runnable listener = state.onRoll;

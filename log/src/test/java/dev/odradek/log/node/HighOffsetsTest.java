@@ -18,7 +18,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +117,23 @@ final class HighOffsetsTest {
             assertWhole(List.of("a", "b"), nextOffset + 1);
             assertThat(node.directories.hasLostRecords(MovingNode.ORDERS)).isFalse();
         }
+    }
+
+    @Test
+    void endsBeforeAnOversizedGapWhoseBatchIsLostAfterTheRollWasFlushed() throws IOException {
+        Set<Long> ends = new TreeSet<>();
+        for (int seed = 0; seed < 20; seed++) {
+            node = started(seed);
+            copy(batch().offset(0).epoch(0).of("a"));
+            copy(batch().offset(1L << 33).epoch(0).of("b"));
+            node.tasks.runDue();
+            AllCheckpoints.of(node.directories).writeRecoveryPoints();
+
+            node.disk.cutPower();
+            ends.add(node.start().logEndOffset());
+        }
+
+        assertThat(ends).contains(1L).isSubsetOf(1L, (1L << 33) + 1);
     }
 
     @ParameterizedTest
