@@ -295,9 +295,11 @@ final class ReplicaFetcher
                 || !partition.state().tryBeginCheckpoint()) {
             return;
         }
-        followed.checkpointStartOffset(result ->
+        long offset = followed.logStartOffset();
+        followed.checkpointStartOffset(_ ->
                 run(() -> {
-                    if (result == ErrorCode.NONE) {
+                    // A log that is closed for a move reports no error, but writes nothing.
+                    if (followed.durableStartOffset() >= offset) {
                         onStartCheckpointed(partition);
                     } else {
                         loop.schedule(CHECKPOINT_BACKOFF_MS, () -> onStartCheckpointed(partition));

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// DeleteRecords is acknowledged only when a power failure cannot bring the records back.
 final class DurableDeletionTest {
@@ -55,6 +56,19 @@ final class DurableDeletionTest {
 
         assertThat(results).containsExactly(ErrorCode.NONE);
         assertThat(List.of(1, 2, 3)).allMatch(id -> durableCheckpoint(id).contains("orders 0 1"));
+    }
+
+    /// Without a backoff, the simulated time would never pass.
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void followerWaitsWhileItsLogIsClosedForAMove() throws IOException {
+        failNextCheckpoint(3);
+        delete();
+        cluster.replica(3, 0).log().maintenance().close();
+
+        cluster.tasks.runForMs(3_000);
+
+        assertThat(results).isEmpty();
     }
 
     @Test
