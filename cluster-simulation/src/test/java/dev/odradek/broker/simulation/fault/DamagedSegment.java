@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
 import dev.odradek.broker.simulation.node.ClusterNode;
+import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.broker.simulation.node.ReplicaFiles;
 import dev.odradek.broker.simulation.node.StoredBatch;
 import dev.odradek.log.segment.SegmentFiles;
@@ -121,6 +122,12 @@ public final class DamagedSegment {
                 ? content.length == batch.position() + 1
                         || (content.length == batch.position() && isFollowedByGap())
                 : content.length >= batch.end() && Arrays.equals(damaged, affectedIn(content));
+    }
+
+    /// Whether a mirror has lost the size of the damaged range. A broker does not fill it with
+    /// batches that have offset gaps, because their replica may have lost records too.
+    public boolean mayHaveHadGaps() {
+        return kind.shortens() && partition.topic().startsWith(ClusterPlan.MIRROR_PREFIX);
     }
 
     private boolean isFollowedByGap() {
