@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 /// then healed. It must finish all work within a time limit, and keep the invariants of all
 /// workloads.
 public final class ClusterRun {
+    private static final long SWAP_MS_MAX = 5_000;
     private static final long CHECK_MS = 250;
     private static final long FLUSH_NANOS_MIN = 50_000;
     private static final long FLUSH_NANOS_MAX = 10_000_000;
@@ -127,6 +128,7 @@ public final class ClusterRun {
             runWithFaults();
             recover();
             workloads.forEach(Workload::check);
+            awaitSwaps();
             new ReplicaContents(cluster.durability).check(cluster.state.nodes());
             workloads.forEach(Workload::checkShutdown);
             // Last, so that a bug is reported by its effect on clients if it has one.
@@ -136,6 +138,16 @@ public final class ClusterRun {
             // for those of all nodes, and a long sweep would run out of direct memory.
             FastThreadLocal.removeAll();
         }
+    }
+
+    /// A move between directories pauses the cleaning of its log, and closes it for the swap.
+    private void awaitSwaps() {
+        cluster.timeline.runUntil(
+                () ->
+                        cluster.state.nodes().stream()
+                                .flatMap(node -> node.partitions().stream())
+                                .noneMatch(each -> each.log().maintenance().isCleaningPaused()),
+                SWAP_MS_MAX);
     }
 
     private void runWithFaults() {

@@ -252,8 +252,7 @@ public final class CatchUpRead {
         var scanner = new BatchScanner().over(records);
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
-            ObservedPartition partition = cursor.replica.partition();
-            if (partition.isPredictable() && partition.isObserved(batch.baseOffset())) {
+            if (cursor.replica.partition().isPredictable()) {
                 check(cursor, batch, filter.isVisible(batch));
             }
             cursor.offset = batch.nextOffset();

@@ -40,7 +40,7 @@ public final class ObservedPartition {
     private boolean isTopicDeleted;
     private int losses;
     private boolean isUnsettled;
-    private long observedUntil = Long.MAX_VALUE;
+    private boolean isObserved = true;
 
     ObservedPartition(RemotePartitionId id, TierPlan plan, StoredSegments stored) {
         this.id = id;
@@ -90,16 +90,12 @@ public final class ObservedPartition {
 
     /// Whether [#committed] and [#retainedFrom] determine what brokers must respond.
     boolean isPredictable() {
-        return !isTopicDeleted && !Exemption.FORKED_TIERED_LOG.appliesIf(isUnsettled);
+        return isObserved && !isTopicDeleted && !Exemption.FORKED_TIERED_LOG.appliesIf(isUnsettled);
     }
 
-    /// Notes that [#committed] no longer grows with the log.
+    /// Notes that [#committed] and [#retainedFrom] no longer follow the log.
     void endObservation() {
-        observedUntil = committed.endOffset();
-    }
-
-    boolean isObserved(long offset) {
-        return offset < observedUntil;
+        isObserved = false;
     }
 
     /// Takes the branch of the last leader, from its log start on, as the committed log.
