@@ -61,7 +61,11 @@ public final class SegmentCheck {
         Indexes audited = state.mayBeCompacted() ? Indexes.OF_COMPACTED_LOG : Indexes.ALL;
         this.inspection =
                 new SegmentInspection(
-                        disk, access, extent, indexBytes.isEmpty() ? Indexes.NONE : audited);
+                        disk,
+                        access,
+                        extent,
+                        indexBytes.isEmpty() ? Indexes.NONE : audited,
+                        state.startOffset);
     }
 
     public long baseOffset() {

@@ -5,11 +5,15 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.odradek.base.disk.Disk;
 import dev.odradek.log.checkpoint.PartitionMetadata;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.index.OffsetIndex;
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.SegmentDamage;
 import dev.odradek.log.segment.SegmentFiles.Kind;
+import dev.odradek.log.verify.SegmentExtent;
+import dev.odradek.log.verify.SegmentInspection;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +49,32 @@ final class LogScrubTest {
         assertThat(List.of(scrub(0), scrub(3), scrub(4))).containsOnly(SegmentDamage.NONE);
         assertThat(repair.scrub(5)).isNull();
         assertThat(orders.workers.damageReports).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 0"})
+    void abortNeedsNoIndexEntryIfItsRecordsAreDeleted(long startOffset, int problems)
+            throws IOException {
+        new LogScript(orders).append("t1 d a1 /");
+        files.overwrite("0.txnindex", new byte[0]);
+        var extent =
+                new SegmentExtent(
+                        SimulatedLog.DIRECTORY,
+                        0,
+                        3,
+                        files.content("0.log").length,
+                        LeaderEpochs.EMPTY);
+
+        var inspection =
+                new SegmentInspection(
+                        orders.disk.mount(),
+                        Disk.Access.READ,
+                        extent,
+                        SegmentInspection.Indexes.ALL,
+                        startOffset);
+        assertThat(inspection.step(Integer.MAX_VALUE)).isFalse();
+
+        assertThat(inspection.result().indexes()).hasSize(problems);
     }
 
     @Test

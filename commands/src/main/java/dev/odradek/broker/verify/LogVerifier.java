@@ -182,7 +182,8 @@ final class LogVerifier {
                                                 || (segments.containsKey(segment.endOffset())
                                                         && hasIndex(segment.baseOffset())))
                                 ? audited
-                                : Indexes.NONE);
+                                : Indexes.NONE,
+                        recorded.startOffset());
         for (long left = segment.sizeBytes();
                 inspection.step(STEP_BYTES) || left > 0;
                 left -= Math.min(left, STEP_BYTES)) {

@@ -16,20 +16,27 @@ final class IndexAudits implements BatchVisitor {
     private final Disk disk;
     private final Disk.Access access;
     private final SegmentExtent segment;
+    private final long logStartOffset;
     private final OffsetIndexAudit offsets;
     private final TimeIndexAudit times;
     private final AbortIndexAudit aborts;
 
     /// @param isCompacted whether the producer snapshot may list transactions that the cleaner has
     ///   removed
-    IndexAudits(Disk disk, Disk.Access access, SegmentExtent segment, boolean isCompacted)
+    IndexAudits(
+            Disk disk,
+            Disk.Access access,
+            SegmentExtent segment,
+            boolean isCompacted,
+            long logStartOffset)
             throws IOException {
         this.disk = disk;
         this.access = access;
         this.segment = segment;
+        this.logStartOffset = logStartOffset;
         long baseOffset = segment.baseOffset();
         TransactionTracker open =
-                isCompacted
+                isCompacted || baseOffset < logStartOffset
                         ? null
                         : TransactionTracker.ofSnapshot(
                                 disk, segment.file(Kind.PRODUCER_SNAPSHOT), baseOffset);
@@ -54,7 +61,10 @@ final class IndexAudits implements BatchVisitor {
     public void onBatch(RecordBatchView batch, int position) throws IOException {
         offsets.onBatch(batch, position);
         times.onBatch(batch, position);
-        aborts.onBatch(batch, position);
+        // A restart forgets a transaction whose records are all deleted, so its abort has no entry.
+        if (batch.isControl() || batch.lastOffset() >= logStartOffset) {
+            aborts.onBatch(batch, position);
+        }
     }
 
     /// Ends the audits.

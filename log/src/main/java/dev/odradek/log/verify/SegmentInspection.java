@@ -35,7 +35,13 @@ public final class SegmentInspection {
     private long readBytes;
 
     /// @param access [Disk.Access#READ] or [Disk.Access#READ_DEVICE]
-    public SegmentInspection(Disk disk, Disk.Access access, SegmentExtent segment, Indexes indexes)
+    /// @param logStartOffset below which records are deleted
+    public SegmentInspection(
+            Disk disk,
+            Disk.Access access,
+            SegmentExtent segment,
+            Indexes indexes,
+            long logStartOffset)
             throws IOException {
         this.disk = disk;
         this.access = access;
@@ -44,7 +50,11 @@ public final class SegmentInspection {
                 indexes == Indexes.NONE
                         ? null
                         : new IndexAudits(
-                                disk, access, segment, indexes == Indexes.OF_COMPACTED_LOG);
+                                disk,
+                                access,
+                                segment,
+                                indexes == Indexes.OF_COMPACTED_LOG,
+                                logStartOffset);
         this.batches = new BatchInspection(segment, audits == null ? _ -> {} : audits);
     }
 

@@ -40,7 +40,8 @@ final class IndexAuditsTest {
     private SegmentDamage inspect(long endOffset) throws IOException {
         var extent =
                 SegmentExtent.of(path("100.log"), 100, endOffset, image.content("100.log").length);
-        var inspection = new SegmentInspection(image.disk(), Disk.Access.READ, extent, Indexes.ALL);
+        var inspection =
+                new SegmentInspection(image.disk(), Disk.Access.READ, extent, Indexes.ALL, 0);
         assertThat(inspection.step(Integer.MAX_VALUE)).isFalse();
         return inspection.result();
     }

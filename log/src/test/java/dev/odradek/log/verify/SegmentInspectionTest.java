@@ -50,7 +50,7 @@ final class SegmentInspectionTest {
 
     private SegmentDamage inspect(int expectedBytes) throws IOException {
         var extent = new SegmentExtent(DIRECTORY, 10, 20, expectedBytes, checkpoint);
-        var inspection = new SegmentInspection(image.disk(), Disk.Access.READ, extent, indexes);
+        var inspection = new SegmentInspection(image.disk(), Disk.Access.READ, extent, indexes, 0);
         while (inspection.step(BATCH_BYTES)) {
             assertThat(image.sim.openFiles()).isEmpty();
         }
