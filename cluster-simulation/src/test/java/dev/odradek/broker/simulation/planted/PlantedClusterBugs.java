@@ -140,7 +140,7 @@ final class PlantedClusterBugs {
                                             "read",
                                             "endOffsetForEpoch",
                                             "log.PlantedLog#endOfLog"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 89, LONG),
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 177, LONG),
                     bug(18, "CRASH_TAKEN_FOR_A_CLEAN_STOP")
                             .describedAs(
                                     "KAFKA-10471: the clean shutdown marker outlives the next start")
