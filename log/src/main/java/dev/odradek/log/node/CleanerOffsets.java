@@ -96,14 +96,9 @@ final class CleanerOffsets implements CleanerCheckpoints {
     }
 
     private @Nullable LogDirectory directoryOf(TopicPartition partition) {
-        if (logs.apply(partition) instanceof PartitionLog current) {
-            for (LogDirectory directory : directories) {
-                if (directory.contains(current)) {
-                    return directory;
-                }
-            }
-        }
-        return null;
+        return logs.apply(partition) instanceof PartitionLog current
+                ? DirectoryPlacement.directoryOf(current, directories)
+                : null;
     }
 
     /// Returns the offset checkpointed in one directory, or null if it has no entry for the

@@ -68,6 +68,11 @@ final class DirectoryPlacement {
 
     /// Returns the directory that contains the log, whether it is online or not.
     @Nullable LogDirectory directoryOf(PartitionLog log) {
+        return directoryOf(log, directories);
+    }
+
+    /// Returns the one of `directories` that contains the log, or null if none does.
+    static @Nullable LogDirectory directoryOf(PartitionLog log, List<LogDirectory> directories) {
         for (LogDirectory directory : directories) {
             if (directory.contains(log)) {
                 return directory;
