@@ -5,6 +5,7 @@ import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.copy.CopyProgress;
 import dev.odradek.broker.mirror.groups.Committed;
 import dev.odradek.broker.mirror.groups.GroupRound;
@@ -21,7 +22,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ final class FinalCopy {
     private final RemoteCluster target;
     private final Clock clock;
     private final TopicFollower topics;
-    private final @Nullable Pattern groups;
+    private final @Nullable Selection groups;
     private Map<String, TopicMirror> mirrors = Map.of();
     private GroupRound last = new GroupRound(Map.of(), Map.of());
     private long quietSinceMs;
@@ -50,7 +50,7 @@ final class FinalCopy {
             RemoteCluster target,
             Clock clock,
             TopicFollower topics,
-            @Nullable Pattern groups) {
+            @Nullable Selection groups) {
         this.source = source;
         this.target = target;
         this.clock = clock;

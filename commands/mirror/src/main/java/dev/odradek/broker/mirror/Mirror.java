@@ -6,6 +6,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.copy.RecordCopier;
 import dev.odradek.broker.mirror.groups.GroupFollower;
 import dev.odradek.broker.mirror.topics.TopicFollower;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +42,7 @@ public final class Mirror implements AutoCloseable {
     /// @param intervalMs the pause between two rounds of copying topic metadata, and between two
     ///   rounds of copying group offsets
     public record Options(
-            Pattern topics, @Nullable Pattern groups, long bytesPerSecond, long intervalMs) {}
+            Selection topics, @Nullable Selection groups, long bytesPerSecond, long intervalMs) {}
 
     private final TaskQueue loop;
     private final long intervalMs;

@@ -7,6 +7,7 @@ import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Retry;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
 import dev.odradek.broker.mirror.topics.StopAttempt;
@@ -23,7 +24,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Stops mirrors: ends their copying, and makes them ordinary writable topics. An interrupted stop
@@ -39,7 +39,7 @@ public final class MirrorStop {
 
     private final RemoteCluster target;
     private final Clock clock;
-    private final Pattern pattern;
+    private final Selection selection;
     private final Retry retry;
     private final Consumer<UnfinishedTransaction> onAbort;
     private final Map<String, TopicMirror> chosen = new TreeMap<>();
@@ -54,13 +54,13 @@ public final class MirrorStop {
     public MirrorStop(
             RemoteCluster target,
             Clock clock,
-            Pattern topics,
+            Selection topics,
             long timeoutMs,
             Consumer<String> onWaiting,
             Consumer<UnfinishedTransaction> onAbort) {
         this.target = target;
         this.clock = clock;
-        this.pattern = topics;
+        this.selection = topics;
         this.retry = new Retry(target.loop(), clock, timeoutMs, onWaiting);
         this.onAbort = onAbort;
     }
@@ -69,7 +69,7 @@ public final class MirrorStop {
     public CompletableFuture<Result> now() {
         return step(
                         "No mirror was stopped",
-                        () -> MirroredTopics.read(target, pattern).thenAccept(this::choose))
+                        () -> MirroredTopics.read(target, selection).thenAccept(this::choose))
                 // The first attempt to make the mirrors writable uses the mirror states that were
                 // just read. Only retries read them again.
                 .thenCompose(_ -> attempt(chosen).exceptionallyCompose(_ -> makeWritable()))
@@ -80,8 +80,8 @@ public final class MirrorStop {
     /// Copies what is missing, and stops the mirrors once they equal an idle source.
     ///
     /// @param groups null to copy no offsets
-    public CompletableFuture<Result> planned(RemoteCluster source, @Nullable Pattern groups) {
-        var topics = new TopicFollower(source, target, clock, pattern, 0, null);
+    public CompletableFuture<Result> planned(RemoteCluster source, @Nullable Selection groups) {
+        var topics = new TopicFollower(source, target, clock, selection, 0, null);
         var copy = new FinalCopy(source, target, clock, topics, groups);
         return step("No mirror was stopped", () -> copy.catchUp().thenAccept(this::choose))
                 .whenComplete((_, _) -> topics.close())
@@ -100,8 +100,8 @@ public final class MirrorStop {
     }
 
     private void choose(Map<String, TopicMirror> mirrors) {
-        if (MirroredTopics.select(target.view(), pattern).isEmpty()) {
-            throw new MirrorException("No topic of the target matches " + pattern, true);
+        if (MirroredTopics.select(target.view(), selection).isEmpty()) {
+            throw new MirrorException("No topic of the target matches " + selection, true);
         }
         chosen.putAll(mirrors);
     }

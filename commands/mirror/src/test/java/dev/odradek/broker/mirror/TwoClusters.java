@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.mirror.cluster.ModelCluster;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.VirtualLoop;
 import dev.odradek.broker.mirror.groups.Committed;
 import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
@@ -13,11 +14,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 
 /// A source with the topic `orders`, which ends at offset 10, and an empty target.
 class TwoClusters {
-    static final Pattern ALL = Pattern.compile(".*");
+    static final Selection ALL = Selection.ALL;
 
     final VirtualLoop loop = new VirtualLoop();
     final ModelCluster source = new ModelCluster(loop, true);

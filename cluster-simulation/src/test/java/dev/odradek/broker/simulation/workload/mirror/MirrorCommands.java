@@ -6,6 +6,7 @@ import dev.odradek.broker.mirror.Mirror;
 import dev.odradek.broker.mirror.MirrorStop;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.node.ClusterPlan;
@@ -19,13 +20,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Runs the commands of `odradek-mirror.sh` on machines of their own. While the faults last, it
 /// kills and pauses them, and cuts their links to the source.
 final class MirrorCommands {
-    private static final Pattern ALL = Pattern.compile(ClusterPlan.MIRROR_PREFIX + ".*");
+    private static final Selection ALL = Selection.of(ClusterPlan.MIRROR_PREFIX + ".*");
 
     private static final long INTERVAL_MS = 1_000;
     private static final long STOP_TIMEOUT_MS = 15_000;
@@ -114,7 +114,7 @@ final class MirrorCommands {
     }
 
     /// Runs one `stop`, which may fail or be interrupted.
-    void stop(Pattern topics, boolean isPlanned, Runnable onSuccess) {
+    void stop(Selection topics, boolean isPlanned, Runnable onSuccess) {
         onStopStatus("begins for " + topics + (isPlanned ? "" : " with --now"));
         start(
                 stopper,

@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation.workload.mirror;
 
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.cluster.Workload;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /// Mirrors a [SourceCluster] into the simulated cluster, and then stops the mirror: during the
 /// faults or after them, as planned or with `--now`.
@@ -172,8 +172,8 @@ public final class MirrorWorkload implements Workload {
         cluster.operator.schedule(CHECK_MS, this::repeatStop);
     }
 
-    private static Pattern anyOf(List<String> topics) {
-        return Pattern.compile(String.join("|", topics));
+    private static Selection anyOf(List<String> topics) {
+        return Selection.of(String.join("|", topics));
     }
 
     @Override

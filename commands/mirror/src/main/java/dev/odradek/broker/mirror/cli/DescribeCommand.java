@@ -7,6 +7,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.groups.RemoteGroups;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
 import dev.odradek.metadata.TopicMirror;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.regex.Pattern;
 
 /// Shows the stage and lag of the mirrors. It queries only the two clusters, so no copier has to be
 /// running.
@@ -48,7 +48,7 @@ final class DescribeCommand {
 
     /// Prints the mirrors. Returns false if a mirror's copying has failed permanently or its lag is
     /// unknown.
-    boolean run(Pattern topics, Pattern groups) {
+    boolean run(Selection topics, Selection groups) {
         RemoteMetadata to = target.connect();
         var mirrors = target.call(remote -> MirroredTopics.read(remote, topics));
         if (mirrors.isEmpty()) {
@@ -144,7 +144,7 @@ final class DescribeCommand {
         return results.values();
     }
 
-    private void compareGroups(Pattern groups) {
+    private void compareGroups(Selection groups) {
         var copies =
                 target.call(remote -> new RemoteGroups(remote).read(groups))
                         .orThrow("read the target's group");

@@ -1,9 +1,13 @@
 package dev.odradek.broker.mirror.cli;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.odradek.broker.config.setting.HostPort;
+import dev.odradek.broker.mirror.cluster.Selection;
+import dev.odradek.broker.mirror.cluster.Selection.Names;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import net.sourceforge.argparse4j.ArgumentParsers;
 import net.sourceforge.argparse4j.impl.Arguments;
@@ -23,8 +27,6 @@ final class MirrorOptions {
         ACLS,
         STOP
     }
-
-    private static final Pattern ALL = Pattern.compile(".*");
 
     private final Namespace values;
 
@@ -78,8 +80,13 @@ final class MirrorOptions {
     }
 
     private static void selection(Subparser command, boolean needsTopics) {
-        regex(command, "--topics").required(needsTopics).help("matches whole topic names");
-        regex(command, "--groups").help("matches whole group IDs; the default is all");
+        names(command, "--topics")
+                .required(needsTopics)
+                .help(
+                        "regular expressions that match whole topic names, separated by commas; repeatable");
+        names(command, "--exclude-topics").help("leaves out the topics that match");
+        names(command, "--groups").help("the same for group IDs; the default is all");
+        names(command, "--exclude-groups").help("leaves out the groups that match");
     }
 
     private static void flag(ArgumentParser parser, String name, String help) {
@@ -96,17 +103,17 @@ final class MirrorOptions {
                 .setDefault(byDefault);
     }
 
-    private static Argument regex(Subparser command, String name) {
+    private static Argument names(Subparser command, String name) {
         return command.addArgument(name)
-                .type(MirrorOptions::pattern)
-                .metavar("REGEX")
-                .setDefault(ALL);
+                .type(MirrorOptions::names)
+                .metavar("REGEX,...")
+                .action(Arguments.append());
     }
 
-    private static Pattern pattern(ArgumentParser parser, Argument argument, String text)
+    private static Names names(ArgumentParser parser, Argument argument, String text)
             throws ArgumentParserException {
         try {
-            return Pattern.compile(text);
+            return Names.parse(text);
         } catch (PatternSyntaxException e) {
             String message = text + " is not a regular expression: " + e.getDescription();
             throw new ArgumentParserException(message, e, parser, argument);
@@ -136,12 +143,18 @@ final class MirrorOptions {
         return Path.of(values.getString("target"));
     }
 
-    Pattern topics() {
-        return values.get("topics");
+    Selection topics() {
+        return selection("topics");
     }
 
-    Pattern groups() {
-        return values.get("groups");
+    Selection groups() {
+        return selection("groups");
+    }
+
+    private Selection selection(String kind) {
+        return new Selection(
+                requireNonNullElse(values.getList(kind), Selection.ALL.included()),
+                requireNonNullElse(values.getList("exclude_" + kind), List.of()));
     }
 
     /// Returns the limit of the copy rate, or 0 for no limit.

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.copy.CopyProgress;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
 import dev.odradek.broker.mirror.topics.TopicFollower;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ public final class GroupFollower {
     private final RemoteCluster source;
     private final RemoteCluster target;
     private final Clock clock;
-    private final Pattern pattern;
+    private final Selection selection;
     private final TopicFollower topics;
     private final List<String> unreadable = new ArrayList<>();
 
@@ -46,12 +46,12 @@ public final class GroupFollower {
             RemoteCluster source,
             RemoteCluster target,
             Clock clock,
-            Pattern pattern,
+            Selection selection,
             TopicFollower topics) {
         this.source = source;
         this.target = target;
         this.clock = clock;
-        this.pattern = pattern;
+        this.selection = selection;
         this.topics = topics;
     }
 
@@ -76,7 +76,7 @@ public final class GroupFollower {
         pending = null;
 
         return new RemoteGroups(source)
-                .read(pattern)
+                .read(selection)
                 .thenCompose(read -> {
                     unreadable.clear();
                     read.errors()

@@ -9,6 +9,7 @@ import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 
 /// Reads the committed offsets of the groups of one cluster. It caches their coordinators, so use a
 /// new instance each time that group offsets are copied.
@@ -56,9 +56,10 @@ public final class RemoteGroups {
     /// Reads the matching groups from the brokers that list them. FindCoordinator is avoided, since
     /// it would create the offsets topic on a source that has none.
     public CompletableFuture<Results<String, Map<TopicPartition, Committed>>> read(
-            Pattern pattern) {
+            Selection selection) {
         return cluster.refresh()
-                .thenCompose(view -> Futures.all(candidates(view), broker -> list(broker, pattern)))
+                .thenCompose(
+                        view -> Futures.all(candidates(view), broker -> list(broker, selection)))
                 .thenCompose(_ -> fetchAll(coordinators.keySet()));
     }
 
@@ -78,7 +79,7 @@ public final class RemoteGroups {
         return requireStable || leaders.isEmpty() ? view.brokers().values() : leaders;
     }
 
-    private CompletableFuture<?> list(PeerAddress broker, Pattern pattern) {
+    private CompletableFuture<?> list(PeerAddress broker, Selection selection) {
         return cluster.send(broker, Apis.LIST_GROUPS, _ -> new ListGroupsRequest())
                 .thenAccept(response -> {
                     if (response.errorCode() != 0) {
@@ -86,7 +87,7 @@ public final class RemoteGroups {
                                 broker + " returned " + ErrorCode.of(response.errorCode()));
                     }
                     for (var group : response.groups()) {
-                        if (pattern.matcher(group.groupId()).matches()
+                        if (selection.test(group.groupId())
                                 && !group.protocolType().equals("share")) {
                             coordinators.put(group.groupId(), broker);
                             states.put(group.groupId(), group.groupState());

@@ -3,6 +3,7 @@ package dev.odradek.broker.mirror.topics;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.CopyWrite;
@@ -36,27 +37,27 @@ public final class MirroredTopics {
 
     private MirroredTopics() {}
 
-    /// Returns the names of the topics that match `pattern`, except internal topics.
-    public static List<String> select(RemoteMetadata view, Pattern pattern) {
+    /// Returns the names of the topics that match `selection`, except internal topics.
+    public static List<String> select(RemoteMetadata view, Selection selection) {
         return view.topics().entrySet().stream()
                 .filter(topic -> !topic.getValue().isInternal())
                 .map(Map.Entry::getKey)
-                .filter(pattern.asMatchPredicate().and(INTERNAL.asMatchPredicate().negate()))
+                .filter(selection.and(INTERNAL.asMatchPredicate().negate()))
                 .toList();
     }
 
-    /// Refreshes the target's metadata, and returns the mirrors whose names match `pattern`.
+    /// Refreshes the target's metadata, and returns the mirrors whose names match `selection`.
     public static CompletableFuture<SortedMap<String, TopicMirror>> read(
-            RemoteCluster target, Pattern pattern) {
-        return configs(target, pattern)
+            RemoteCluster target, Selection selection) {
+        return configs(target, selection)
                 .thenApply(
                         configs -> mirrors(configs.orThrow("read the target's configs of topic")));
     }
 
     static CompletableFuture<Results<String, TopicConfigs>> configs(
-            RemoteCluster cluster, Pattern pattern) {
+            RemoteCluster cluster, Selection selection) {
         return cluster.refresh()
-                .thenCompose(view -> TopicConfigs.read(cluster, select(view, pattern)));
+                .thenCompose(view -> TopicConfigs.read(cluster, select(view, selection)));
     }
 
     static SortedMap<String, TopicMirror> mirrors(Map<String, TopicConfigs> configs) {

@@ -7,6 +7,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.broker.mirror.copy.CopiedTopic;
 import dev.odradek.broker.mirror.copy.RecordCopier;
@@ -22,7 +23,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ public final class TopicFollower implements AutoCloseable {
     private final RemoteCluster source;
     private final RemoteCluster target;
     private final Clock clock;
-    private final Pattern pattern;
+    private final Selection selection;
     private final @Nullable RandomGenerator random;
     private final RecordCopier copier;
     private final Map<String, CopiedTopic> copied = new TreeMap<>();
@@ -75,13 +75,13 @@ public final class TopicFollower implements AutoCloseable {
             RemoteCluster source,
             RemoteCluster target,
             Clock clock,
-            Pattern pattern,
+            Selection selection,
             long bytesPerSecond,
             @Nullable RandomGenerator random) {
         this.source = source;
         this.target = target;
         this.clock = clock;
-        this.pattern = pattern;
+        this.selection = selection;
         this.random = random;
         this.copier = new RecordCopier(source, target, clock, bytesPerSecond, this::onHalt);
         this.lastRound = new TopicChanges(target);
@@ -91,7 +91,7 @@ public final class TopicFollower implements AutoCloseable {
         return copier;
     }
 
-    /// The mirrors that match the topic pattern, as of the latest [#follow].
+    /// The mirrors that match the selection, as of the latest [#follow].
     public SortedMap<String, TopicMirror> mirrors() {
         return Collections.unmodifiableSortedMap(mirrors);
     }
@@ -110,16 +110,16 @@ public final class TopicFollower implements AutoCloseable {
         return unseenSinceMs.values().stream().anyMatch(this::isRecent);
     }
 
-    /// Returns the source topics that match the pattern and are mirrored, or have yet to be.
+    /// Returns the source topics that match the selection and are mirrored, or have yet to be.
     public List<String> expected() {
-        return MirroredTopics.select(source.view(), pattern).stream()
+        return MirroredTopics.select(source.view(), selection).stream()
                 .filter(name -> !isOrdinary(name))
                 .toList();
     }
 
     /// Returns the matching source topics whose names belong to ordinary topics of the target.
     public List<String> skipped() {
-        return MirroredTopics.select(source.view(), pattern).stream()
+        return MirroredTopics.select(source.view(), selection).stream()
                 .filter(this::isOrdinary)
                 .toList();
     }
@@ -134,10 +134,10 @@ public final class TopicFollower implements AutoCloseable {
     /// unreachable.
     public CompletableFuture<?> follow() {
 
-        return MirroredTopics.configs(target, pattern)
+        return MirroredTopics.configs(target, selection)
                 .thenAccept(this::onTargetConfigs)
                 .thenCompose(_ -> MirroredTopics.store(target, new TreeMap<>(halts)))
-                .thenCompose(_ -> MirroredTopics.configs(source, pattern))
+                .thenCompose(_ -> MirroredTopics.configs(source, selection))
                 .thenCompose(this::reconcile)
                 .whenComplete((_, failure) -> {
                     if (failure != null) {
@@ -207,7 +207,7 @@ public final class TopicFollower implements AutoCloseable {
         for (var entry : mirrors.entrySet()) {
             String name = entry.getKey();
             TopicMirror mirror = entry.getValue();
-            // The topic pattern may also match mirrors of other clusters, which have their own
+            // The selection may also match mirrors of other clusters, which have their own
             // copiers.
             boolean isOurs = mirror.sourceClusterId().equals(view.clusterId());
             if (!isOurs && view.topics().containsKey(name)) {

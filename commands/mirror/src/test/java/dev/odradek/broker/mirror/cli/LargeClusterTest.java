@@ -7,6 +7,7 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.mirror.cluster.ModelCluster;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.StubbedClusters;
 import dev.odradek.broker.mirror.cluster.VirtualLoop;
 import dev.odradek.broker.mirror.groups.Committed;
@@ -38,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,7 +164,7 @@ class LargeClusterTest {
         source.topics
                 .keySet()
                 .forEach(name -> target.create(name, 3).configs.put(TopicMirror.CONFIG, state));
-        Pattern all = Pattern.compile(".*");
+        Selection all = Selection.ALL;
 
         assertThat(new DescribeCommand(client(source), client(target), loop, output).run(all, all))
                 .isTrue();
