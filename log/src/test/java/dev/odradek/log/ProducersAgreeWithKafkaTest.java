@@ -315,6 +315,10 @@ final class ProducersAgreeWithKafkaTest {
         sizes.put(log.logEndOffset(), batch.sizeBytes());
         String actual = text(log.appendAsLeader(records, 0, origin, guard, version));
         trace.add("  " + expected);
+        if (actual.equals("NOT_ENOUGH_REPLICAS") && !guard.equals(VerificationGuard.NONE)) {
+            // The producer retries with a new verification, whereas Kafka makes it abort.
+            actual = "INVALID_TXN_STATE";
+        }
         if (isDuplicateOnlyForKafka(batch, expected)) {
             assertThat(actual)
                     .as(this::describeTrace)

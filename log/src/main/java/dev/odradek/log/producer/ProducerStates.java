@@ -215,12 +215,13 @@ public final class ProducerStates {
     @GuardedBy("this")
     private void endVerification(TransactionalBatch batch) {
         Verification verification = verifications.get(batch.producerId());
+        if (verification == null) {
+            return;
+        }
         boolean isForNextTransaction =
-                verification != null
-                        && verification.epochBumps
-                        && batch.isMarker()
-                        && batch.epoch() == verification.epoch;
+                verification.epochBumps && batch.isMarker() && batch.epoch() == verification.epoch;
         if (!isForNextTransaction) {
+            verification.guard.isEndedByMarker = batch.isMarker();
             verifications.remove(batch.producerId());
         }
     }
@@ -240,15 +241,25 @@ public final class ProducerStates {
         }
         if (settings.verifiesTransactions() && !batch.isControl()) {
             Verification verification = verifications.get(batch.producerId());
-            @SuppressWarnings("ReferenceEquality") // Guards are compared by identity.
-            boolean verified = verification != null && verification.guard == guard;
-            if (!verified) {
-                return new ProducerStateError(
-                        ErrorCode.INVALID_TXN_STATE,
-                        "the record was not part of an ongoing transaction");
+            if (verification == null || !verification.guard.equals(guard)) {
+                return unverified(guard);
             }
         }
         return null;
+    }
+
+    /// Only a marker shows that the transaction has ended. A verification is also lost when it
+    /// expires, or when the replica follows another leader or moves to another directory meanwhile.
+    /// The producer then retries, and need not abort.
+    @GuardedBy("this")
+    private ProducerStateError unverified(VerificationGuard guard) {
+        return guard.isEndedByMarker || guard.equals(VerificationGuard.NONE)
+                ? new ProducerStateError(
+                        ErrorCode.INVALID_TXN_STATE,
+                        "the record was not part of an ongoing transaction")
+                : new ProducerStateError(
+                        ErrorCode.NOT_ENOUGH_REPLICAS,
+                        "the transaction must be verified again, because the log has changed");
     }
 
     private @Nullable ProducerStateError checkFenced(long producerId, short epoch) {

@@ -8,5 +8,8 @@ public final class VerificationGuard {
     /// No verification.
     public static final VerificationGuard NONE = new VerificationGuard();
 
+    // Whether a transaction marker has ended the verification. Guarded by the ProducerStates.
+    boolean isEndedByMarker;
+
     VerificationGuard() {}
 }

@@ -166,7 +166,8 @@ final class ProducerStatesTest {
         ByteBuf first = batch().producer(1, 0, 0).transactional().of("a");
         assertRejected(append(states, first), ErrorCode.INVALID_TXN_STATE);
         VerificationGuard guard = guardOf(states.startVerification(1, (short) 0, 0, true, 0));
-        assertRejected(append(states, first, new VerificationGuard()), ErrorCode.INVALID_TXN_STATE);
+        assertRejected(
+                append(states, first, new VerificationGuard()), ErrorCode.NOT_ENOUGH_REPLICAS);
         assertThat(append(states, first, guard)).isInstanceOf(ProducerDecision.Accepted.class);
 
         // The transaction is now open, and the guard has been consumed.
@@ -181,7 +182,7 @@ final class ProducerStatesTest {
                                 0)));
         assertRejected(
                 append(states, batch().offset(3).producer(1, 0, 2).transactional().of("c"), guard),
-                ErrorCode.INVALID_TXN_STATE);
+                ErrorCode.NOT_ENOUGH_REPLICAS);
     }
 
     @Test

@@ -63,7 +63,7 @@ final class ProducerTransactionsTest {
 
         states.expire(EXPIRATION_MS);
         assertThat(error(states, transactional(1, 0, 0), guard))
-                .isEqualTo(ErrorCode.INVALID_TXN_STATE);
+                .isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
     }
 
     @Test
