@@ -59,14 +59,13 @@ final class LogStartCheckpoint {
                             try {
                                 writeOffset();
                             } catch (LogFailureException e) {
-                                // A closed log was deleted, or replaced by one whose start offset
-                                // is durable.
+                                result = ErrorCode.KAFKA_STORAGE_ERROR;
+                                // A log is closed when it is deleted or moved, which is no fault.
                                 if (!state.health.isClosed()) {
                                     failures.warn(() ->
                                             "Failed to checkpoint the log start offset of %s, so DeleteRecords is not acknowledged yet: %s"
                                                     .formatted(
                                                             state.topicPartition, e.getMessage()));
-                                    result = ErrorCode.KAFKA_STORAGE_ERROR;
                                 }
                             }
                             done.accept(result);

@@ -216,7 +216,7 @@ public final class PartitionLog {
     /// of a directory share a flush.
     ///
     /// @param done called on a worker with no lock held, with KAFKA_STORAGE_ERROR if the write
-    ///   failed
+    ///   failed or the log is closed
     public void checkpointStartOffset(Consumer<ErrorCode> done) {
         startCheckpoint.writeSoon(done);
     }

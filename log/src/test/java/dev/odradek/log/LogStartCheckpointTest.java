@@ -80,10 +80,10 @@ final class LogStartCheckpointTest {
     }
 
     @Test
-    void deletedLogNeedsNoCheckpoint() {
+    void closedLogAcknowledgesNothing() {
         log.maintenance().abandon();
 
-        assertThat(checkpoint(4)).isEqualTo(ErrorCode.NONE);
+        assertThat(checkpoint(4)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
     }
 
     @ParameterizedTest

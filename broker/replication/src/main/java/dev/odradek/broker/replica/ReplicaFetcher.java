@@ -295,11 +295,9 @@ final class ReplicaFetcher
                 || !partition.state().tryBeginCheckpoint()) {
             return;
         }
-        long offset = followed.logStartOffset();
-        followed.checkpointStartOffset(_ ->
+        followed.checkpointStartOffset(error ->
                 run(() -> {
-                    // A log that is closed for a move reports no error, but writes nothing.
-                    if (followed.durableStartOffset() >= offset) {
+                    if (error == ErrorCode.NONE) {
                         onStartCheckpointed(partition);
                     } else {
                         loop.schedule(CHECKPOINT_BACKOFF_MS, () -> onStartCheckpointed(partition));
