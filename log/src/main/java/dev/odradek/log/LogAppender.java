@@ -193,7 +193,7 @@ final class LogAppender {
         state.segments = state.segments.with(segment);
         state.end = new End(end.offset(), segment, 0);
         producers.endOffset(baseOffset);
-        flush.flushRolledSoon(state.end.offset(), snapshot());
+        flush.flushRolledSoon(snapshot());
         LogMoment.SEGMENT_ROLLED.reach();
         return segment;
     }
@@ -214,7 +214,7 @@ final class LogAppender {
         } catch (IOException e) {
             throw state.health.failedPartway("removing the empty segment " + unused.logFile(), e);
         }
-        flush.flushRolledSoon(state.end.offset(), snapshot());
+        flush.flushRolledSoon(snapshot());
         return segment;
     }
 

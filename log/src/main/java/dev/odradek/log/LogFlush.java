@@ -638,10 +638,11 @@ final class LogFlush {
 
     /// Schedules a flush of everything before a newly rolled segment.
     ///
-    /// @param endOffset the log end offset at the roll. The offsets of a gap before the new segment
-    ///   must not count as flushed, because the log ends before them if their next batch is lost
     /// @param snapshot the producer state snapshot at the new segment, or null if there is none
-    void flushRolledSoon(long endOffset, @Nullable Path snapshot) {
+    void flushRolledSoon(@Nullable Path snapshot) {
+        // The offsets of a gap before the new segment must not count as flushed, because the log
+        // ends before them if their next batch is lost.
+        long endOffset = state.end.offset();
         scheduler.run(() -> {
             try {
                 if (snapshot != null) {
