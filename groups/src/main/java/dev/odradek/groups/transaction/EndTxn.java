@@ -148,10 +148,10 @@ final class EndTxn {
             ResponseFuture<EndTxnResponse> future,
             CoordinatorResult result) {
         TransactionMetadata known = transactions.get(request.transactionalId());
-        if (error != ErrorCode.NONE || known == null) {
-            result.fail(
-                    future,
-                    error != ErrorCode.NONE ? error : ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+        if (error != ErrorCode.NONE) {
+            result.fail(future, error);
+        } else if (known == null) {
+            reject(request, future, ErrorCode.INVALID_PRODUCER_ID_MAPPING, result);
         } else {
             endWithNewEpoch(request, known, freshProducerId, future, result);
         }
