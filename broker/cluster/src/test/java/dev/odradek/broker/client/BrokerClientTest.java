@@ -15,7 +15,7 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.RequestQuotas;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.metadata.TestCluster;
-import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.PartialContext;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.VersionCap;
@@ -191,23 +191,9 @@ class BrokerClientTest {
         dispatcher.install(List.of(new WaitingHandler()), (_, _, _) -> new ExceededQuota());
         var config = BrokerConfig.of(QuickStart.properties(Path.of("unused"), List.of()));
         var environment = new NodeEnvironment(clock, tasks, null, null);
-        var context =
-                new NodeContext(
-                        config,
-                        null,
-                        environment,
-                        "",
-                        "",
-                        null,
-                        null,
-                        dispatcher,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null);
+        var services = new PartialContext();
+        services.dispatcher = dispatcher;
+        var context = services.build(config, environment);
         return remote.withLocal(new LocalBroker(context, connection, "test", throttles::add));
     }
 

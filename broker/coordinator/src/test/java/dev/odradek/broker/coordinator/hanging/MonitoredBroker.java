@@ -16,12 +16,11 @@ import dev.odradek.broker.coordinator.TransactionEnd;
 import dev.odradek.broker.coordinator.TransactionGate.Admission;
 import dev.odradek.broker.coordinator.TransactionSupport;
 import dev.odradek.broker.metadata.ClusterMetadata;
-import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataCache;
 import dev.odradek.broker.metadata.QuorumSetup;
-import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeReport;
+import dev.odradek.broker.node.PartialContext;
 import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.raft.driver.QuorumPeers;
 import dev.odradek.sim.MetadataOrder;
@@ -89,23 +88,10 @@ final class MonitoredBroker implements AutoCloseable {
 
     void start(String... settings) {
         BrokerConfig config = config(settings);
-        var node =
-                new NodeContext(
-                        config,
-                        new LiveConfig(config),
-                        environment,
-                        "cluster",
-                        "",
-                        metadata,
-                        null,
-                        null,
-                        cluster.channels,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null);
+        var services = new PartialContext();
+        services.metadata = metadata;
+        services.peers = cluster.channels;
+        var node = services.build(config, environment);
         var markers =
                 new MarkerAppender(
                         new HostedPartitions(1, metadata.cluster(), cluster.hosted),
