@@ -12,6 +12,8 @@ import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.sim.SimVolume;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.BatchScanner;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -29,6 +31,7 @@ public final class DamagedSegment {
     private final Kind kind;
     private final byte[] backup;
     private final byte[] damaged;
+    private final boolean hadGaps;
 
     enum Kind {
         WRONG_CHECKSUM,
@@ -55,6 +58,7 @@ public final class DamagedSegment {
         this.batch = batch;
         this.kind = kind;
         this.backup = requireNonNull(node.machine.disk().peek(batch.file()));
+        this.hadGaps = hasGapsUntilNextSegment();
         int bytes = kind == Kind.ZEROED_SECTOR ? SECTOR_BYTES : BatchLayout.HEADER_BYTES;
         this.damaged =
                 Arrays.copyOfRange(
@@ -66,6 +70,16 @@ public final class DamagedSegment {
             case ZEROED_HEADER, ZEROED_SECTOR -> Arrays.fill(damaged, (byte) 0);
             case SHORTENED, LOST -> {}
         }
+    }
+
+    private boolean hasGapsUntilNextSegment() {
+        long offset = batch.gapOffset();
+        var scanner =
+                new BatchScanner().over(Unpooled.wrappedBuffer(backup).skipBytes(batch.position()));
+        while (scanner.next() && scanner.batch().baseOffset() == offset) {
+            offset = scanner.batch().nextOffset();
+        }
+        return nextSegmentBeginsAfter(offset);
     }
 
     private byte[] affectedIn(byte[] content) {
@@ -120,22 +134,25 @@ public final class DamagedSegment {
         // A broker that notices a shortened segment at startup marks it with one more byte.
         return kind.shortens()
                 ? content.length == batch.position() + 1
-                        || (content.length == batch.position() && isFollowedByGap())
+                        || (content.length == batch.position()
+                                && nextSegmentBeginsAfter(batch.baseOffset()))
                 : content.length >= batch.end() && Arrays.equals(damaged, affectedIn(content));
     }
 
-    /// Whether a mirror has lost the size of the damaged range. A broker does not fill it with
-    /// batches that have offset gaps, because their replica may have lost records too.
-    public boolean mayHaveHadGaps() {
-        return kind.shortens() && partition.topic().startsWith(ClusterPlan.MIRROR_PREFIX);
+    /// Whether a mirror has lost a range with offset gaps. A broker does not fill a range of
+    /// unknown size with such batches, because their replica may have lost records too.
+    public boolean hasLostGaps() {
+        return kind.shortens()
+                && hadGaps
+                && partition.topic().startsWith(ClusterPlan.MIRROR_PREFIX);
     }
 
-    private boolean isFollowedByGap() {
+    private boolean nextSegmentBeginsAfter(long offset) {
         return ReplicaFiles.segments(node.machine.disk(), requireNonNull(batch.file().getParent()))
                 .stream()
                 .filter(file -> file.compareTo(batch.file()) > 0)
                 .limit(1)
-                .anyMatch(next -> ReplicaFiles.baseOffset(next) > batch.baseOffset());
+                .anyMatch(next -> ReplicaFiles.baseOffset(next) > offset);
     }
 
     /// A replaced leader may have served a DeleteRecords request that its successor never got.

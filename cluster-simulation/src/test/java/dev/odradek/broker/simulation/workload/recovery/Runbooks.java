@@ -152,7 +152,7 @@ final class Runbooks {
         Exposure exposure = cluster.durability.of(segment.partition).orElseThrow().exposure;
         if (ScrubWorkload.findsAllDamage(cluster.setup)
                 && segment.hasSpaceForCopy()
-                && !segment.mayHaveHadGaps()
+                && !segment.hasLostGaps()
                 && !cluster.durability.of(segment.partition).orElseThrow().isCompacted()
                 && partition.isr().stream()
                         .anyMatch(id ->
