@@ -304,6 +304,10 @@ final class BrokerServer {
         return coordinators.shareStates();
     }
 
+    boolean hasRequestedShutdown() {
+        return membership.lifecycle().hasRequestedShutdown();
+    }
+
     /// Moves partition leadership to other brokers if controlled shutdown is enabled. The future
     /// completes when the node may stop.
     CompletableFuture<Void> controlledShutdown() {

@@ -176,6 +176,11 @@ public final class EmbeddedNode {
         return server.shareStates();
     }
 
+    /// Whether the node is a broker that has asked the controller for a controlled shutdown.
+    public boolean hasRequestedShutdown() {
+        return server.hasRequestedShutdown();
+    }
+
     /// Returns the state of the balancer, or null if the node is not a controller.
     public @Nullable BalancerStatus balancerStatus() {
         return server.balancerStatus();

@@ -335,6 +335,11 @@ final class Server {
         return broker == null ? null : broker.shareStates();
     }
 
+    /// See [EmbeddedNode#hasRequestedShutdown].
+    boolean hasRequestedShutdown() {
+        return broker != null && broker.hasRequestedShutdown();
+    }
+
     /// See [EmbeddedNode#registry].
     @Nullable RegistryPart registry() {
         return broker == null ? null : broker.registry();

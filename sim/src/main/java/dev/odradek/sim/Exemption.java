@@ -127,7 +127,7 @@ public enum Exemption {
 
     WRONG_BASE_OFFSET_SERVED(
             "NoOffsetSkipped",
-            "A batch whose base offset was damaged on the leader; the consumer fetches it again",
+            "A batch whose base offset was damaged on a leader; the consumer fetches it again",
             "As in Kafka, a broker sends records without reading them, as damage.md states"),
 
     RETRIED_BATCH_OUTRUN(

@@ -224,7 +224,7 @@ public final class PartitionReader {
         long written = (int) batch.baseOffset();
         return Exemption.WRONG_BASE_OFFSET_SERVED.appliesIf(
                 written != batch.baseOffset()
-                        && missing.wasDamagedOnLeader(partition, offset -> offset == written));
+                        && missing.wasDamagedOnAnyLeader(partition, offset -> offset == written));
     }
 
     private void read(RecordBatchView batch) {

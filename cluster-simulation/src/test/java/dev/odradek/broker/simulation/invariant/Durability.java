@@ -111,6 +111,11 @@ public final class Durability implements MissingRecords {
     }
 
     @Override
+    public boolean wasDamagedOnAnyLeader(TopicPartition partition, LongPredicate baseOffset) {
+        return of(partition).map(each -> each.wasDamagedOnAnyLeader(baseOffset)).orElse(false);
+    }
+
+    @Override
     public long retainedFrom(TopicPartition partition) {
         return of(partition).map(each -> each.deleted.retainedFrom()).orElse(0L);
     }

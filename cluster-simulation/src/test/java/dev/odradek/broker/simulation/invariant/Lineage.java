@@ -38,8 +38,12 @@ public final class Lineage {
             return equals(other) ? Long.MAX_VALUE : epochs.divergence(other.epochs, 0);
         }
 
+        int epochAt(long offset) {
+            return epochs.epochForOffset(offset);
+        }
+
         boolean hasRecord(long offset, int recordEpoch) {
-            return offset < logEnd && epochs.epochForOffset(offset) == recordEpoch;
+            return offset < logEnd && epochAt(offset) == recordEpoch;
         }
 
         @Override
@@ -116,7 +120,7 @@ public final class Lineage {
 
     /// Returns the epoch of the newest leader's record at an offset, or -1 before the first term.
     public int epochAt(long offset) {
-        return terms.isEmpty() ? -1 : terms.lastEntry().getValue().epochs.epochForOffset(offset);
+        return terms.isEmpty() ? -1 : terms.lastEntry().getValue().epochAt(offset);
     }
 
     /// Whether the newest leader has a record at this offset that a leader since its write lacked.

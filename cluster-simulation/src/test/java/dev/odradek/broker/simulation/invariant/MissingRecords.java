@@ -57,4 +57,10 @@ public interface MissingRecords {
     default boolean wasDamagedOnLeader(TopicPartition partition, LongPredicate baseOffset) {
         return false;
     }
+
+    /// Like [#wasDamagedOnLeader], but also for a replaced leader. Its responses can arrive late,
+    /// and with zero-copy they show the file as it is then.
+    default boolean wasDamagedOnAnyLeader(TopicPartition partition, LongPredicate baseOffset) {
+        return false;
+    }
 }

@@ -53,6 +53,8 @@ public final class PartitionDurability {
     private final IntFunction<@Nullable ClusterNode> nodes;
     private final TreeSet<Integer> uncleanEpochs = new TreeSet<>();
     private final TreeSet<Integer> failoverEpochs = new TreeSet<>();
+    // The epochs whose leader learned of its election after it had requested its own shutdown.
+    private final TreeSet<Integer> leavingEpochs = new TreeSet<>();
     private final TreeSet<Integer> unobservedEpochs = new TreeSet<>();
     // The time of each request for an election, by the earliest end of its handover.
     private final TreeMap<Long, Long> electionRequestsMs = new TreeMap<>();
@@ -90,10 +92,11 @@ public final class PartitionDurability {
             exposure.limitCopies(now.isr().size() + now.elr().size());
             everRemoved.addAll(Replicas.without(before.replicas(), now.replicas()));
         }
-        if (before != null) {
-            // A replica that is being added again was removed in an image that no check has seen.
+        if (before != null && now.partitionEpoch() > before.partitionEpoch() + 1) {
+            // A replica that is being added may have been removed in an image that no check has
+            // seen.
             now.addingReplicas().stream()
-                    .filter(Replicas.original(before)::contains)
+                    .filter(before.replicas()::contains)
                     .forEach(everRemoved::add);
         }
         deleted.retainHolders(now.replicas());
@@ -227,6 +230,12 @@ public final class PartitionDurability {
                 && exposure.wasDamaged(leader, baseOffset);
     }
 
+    /// Whether a batch with a matching base offset was damaged on a broker that has ever led.
+    boolean wasDamagedOnAnyLeader(LongPredicate baseOffset) {
+        return leadersByEpoch.keySet().stream()
+                .anyMatch(epoch -> wasDamagedOnLeader(epoch, baseOffset));
+    }
+
     private boolean isReplica(ClusterNode node) {
         return registration != null && registration.replicas().contains(node.id);
     }
@@ -280,6 +289,9 @@ public final class PartitionDurability {
         }
         if (exposure.isImpaired(node.id)) {
             failoverEpochs.add(epoch);
+        }
+        if (node.hasRequestedShutdown()) {
+            leavingEpochs.add(epoch);
         }
         if (epoch > replacedEpoch) {
             deleted.onElected(name, node.id, log.logStartOffset());
@@ -377,10 +389,20 @@ public final class PartitionDurability {
         return lineage.wasDropped(
                 offset,
                 (leader, successor) ->
-                        hasBetween(failoverEpochs, leader.epoch, successor.epoch)
+                        hasBetween(failoverEpochs, lastHandover(leader, offset), successor.epoch)
                                 || Exemption.ELECTION_NOT_OBSERVED.appliesIf(
                                         hasBetween(
                                                 unobservedEpochs, leader.epoch, successor.epoch)));
+    }
+
+    /// Returns the last epoch whose leader could have handed the record at an offset over. One that
+    /// has already requested its shutdown cannot do that with the records that it has taken over.
+    private int lastHandover(Lineage.Term leader, long offset) {
+        int epoch = leader.epoch;
+        while (leavingEpochs.contains(epoch) && epoch > leader.epochAt(offset)) {
+            epoch--;
+        }
+        return epoch;
     }
 
     private static boolean hasBetween(TreeSet<Integer> epochs, int after, int last) {

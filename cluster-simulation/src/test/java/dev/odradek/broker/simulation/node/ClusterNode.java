@@ -415,6 +415,11 @@ public final class ClusterNode {
         return node == null || !machine.isRunning() ? ClusterImage.EMPTY : node.image();
     }
 
+    /// Whether the broker has handed its partitions over, and waits for its controlled shutdown.
+    public boolean hasRequestedShutdown() {
+        return node != null && node.hasRequestedShutdown();
+    }
+
     /// Returns null unless the node runs a controller.
     public @Nullable BalancerStatus balancerStatus() {
         return node == null || !machine.isRunning() ? null : node.balancerStatus();
