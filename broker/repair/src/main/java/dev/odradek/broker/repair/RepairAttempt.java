@@ -145,6 +145,8 @@ final class RepairAttempt {
     }
 
     private Result result() {
+        // Records that were deleted during the attempt are no loss.
+        losses.removeIf(lost -> lost.untilOffset() <= log.logStartOffset());
         return new Result(
                 repairs,
                 Stream.concat(failures.stream(), advice.forLosses(losses).stream()).toList());

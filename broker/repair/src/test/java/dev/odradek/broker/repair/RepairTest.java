@@ -216,6 +216,20 @@ class RepairTest {
     }
 
     @Test
+    void doesNotAdviseGivingUpRecordsThatAreDeletedDuringTheRepair() {
+        Replicas replicas = replicas(1, 2);
+        long offset = offsetOfBatch(replicas, 10);
+        long later = offsetOfBatch(replicas, 12);
+        replicas.all.forEach(each -> damage(each, offset));
+        replicas.onRead = () -> replicas.all.forEach(each -> each.log().deleteRecordsBefore(later));
+
+        replicas.tasks.runForMs(10_000);
+
+        assertThat(replicas.get(1).log().logStartOffset()).isEqualTo(later);
+        assertThat(errors.lines()).noneMatch(line -> line.contains("give-up"));
+    }
+
+    @Test
     void repeatedReadsFindDamageBetweenScrubs() {
         Replicas replicas = replicas(1, 2);
         Replica replica = replicas.get(1);

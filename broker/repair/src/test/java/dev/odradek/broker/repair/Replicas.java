@@ -54,6 +54,9 @@ final class Replicas {
     /// Whether each read reports its result twice, as only a bug would.
     boolean respondsTwice;
 
+    /// Runs whenever a replica sends a read to another.
+    Runnable onRead = () -> {};
+
     private final TaskQueue network;
 
     /// A successful read.
@@ -214,6 +217,7 @@ final class Replicas {
 
         @Override
         public void read(long offset, Consumer<Read> onDone) {
+            onRead.run();
             for (int i = respondsTwice ? 2 : 1; i > 0; i--) {
                 network.schedule(5, () -> onDone.accept(read(offset)));
             }

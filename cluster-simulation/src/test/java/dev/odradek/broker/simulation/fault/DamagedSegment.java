@@ -131,11 +131,14 @@ public final class DamagedSegment {
         if (content == null) {
             return false;
         }
-        // A broker that notices a shortened segment at startup marks it with one more byte.
+        // A broker that notices a shortened segment at startup marks it with one more byte. Its
+        // repair
+        // adds nothing if the records are deleted.
         return kind.shortens()
                 ? content.length == batch.position() + 1
                         || (content.length == batch.position()
-                                && nextSegmentBeginsAfter(batch.baseOffset()))
+                                && nextSegmentBeginsAfter(
+                                        Math.max(batch.baseOffset(), logStartOn(node))))
                 : content.length >= batch.end() && Arrays.equals(damaged, affectedIn(content));
     }
 
@@ -161,10 +164,15 @@ public final class DamagedSegment {
     }
 
     private boolean isDeletedOn(ClusterNode host) {
+        return logStartOn(host) > batch.baseOffset();
+    }
+
+    private long logStartOn(ClusterNode host) {
         return host.partitions().stream()
-                .anyMatch(each ->
-                        each.topicPartition().equals(partition)
-                                && each.log().logStartOffset() > batch.baseOffset());
+                .filter(each -> each.topicPartition().equals(partition))
+                .mapToLong(each -> each.log().logStartOffset())
+                .max()
+                .orElse(0);
     }
 
     boolean isAccessible() {
