@@ -4,6 +4,8 @@ import static dev.odradek.broker.config.table.CleanerSettings.LOG_CLEANER_MAX_CO
 import static dev.odradek.broker.config.table.CleanerSettings.LOG_CLEANER_MIN_COMPACTION_LAG_MS;
 import static dev.odradek.broker.config.table.NodeSettings.BROKER_HEARTBEAT_INTERVAL_MS;
 import static dev.odradek.broker.config.table.NodeSettings.BROKER_SESSION_TIMEOUT_MS;
+import static dev.odradek.broker.config.table.QuorumSettings.METADATA_LOG_SEGMENT_MS;
+import static dev.odradek.broker.config.table.QuorumSettings.METADATA_MAX_IDLE_INTERVAL_MS;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.Setting;
@@ -167,6 +169,10 @@ record SettingRestriction(
                             SettingRestriction::haveTwoHeartbeatsPerSession,
                             "a member would expire between two heartbeats"),
                     require(
+                            "metadata\\.(log\\.segment|max\\.idle\\.interval)\\.ms",
+                            SettingRestriction::rollsSlowlyWhenIdle,
+                            "idle records would roll segments faster than a follower flushes them"),
+                    require(
                             "log\\.cleaner\\.(min|max)\\.compaction\\.lag\\.ms",
                             config ->
                                     config.get(LOG_CLEANER_MIN_COMPACTION_LAG_MS)
@@ -252,6 +258,11 @@ record SettingRestriction(
                 .entrySet()
                 .stream()
                 .allMatch(each -> 2L * config.get(each.getKey()) <= config.get(each.getValue()));
+    }
+
+    private static boolean rollsSlowlyWhenIdle(BrokerConfig config) {
+        int idleMs = config.get(METADATA_MAX_IDLE_INTERVAL_MS);
+        return idleMs == 0 || Math.max(idleMs, config.get(METADATA_LOG_SEGMENT_MS)) >= 100;
     }
 
     private static SettingRestriction require(
