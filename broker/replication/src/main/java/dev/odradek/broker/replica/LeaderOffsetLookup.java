@@ -176,12 +176,13 @@ final class LeaderOffsetLookup {
     /// fetch of a follower would acknowledge the earlier records.
     ///
     /// @param onBatch receives null if the leader does not serve it, as without Read permission
-    /// @param onLeaderLost runs instead if the broker did not respond, or no longer leads
+    /// @param retry runs instead if the broker did not respond, no longer leads, or cannot read the
+    ///   batch. After a truncation, the follower could not fetch that batch again either
     void batchAt(
             FollowedPartition partition,
             long offset,
             Consumer<@Nullable BatchId> onBatch,
-            Runnable onLeaderLost) {
+            Runnable retry) {
         TopicPartition id = partition.partition().topicPartition();
         var topic =
                 new FetchRequest.FetchTopic()
@@ -200,23 +201,26 @@ final class LeaderOffsetLookup {
                 settings.timeoutMs(),
                 outcome -> {
                     if (outcome instanceof PeerOutcome.Responded<FetchResponse> responded) {
-                        onFetched(responded.response(), onBatch, onLeaderLost);
+                        onFetched(responded.response(), onBatch, retry);
                     } else {
-                        onLeaderLost.run();
+                        retry.run();
                     }
                 });
     }
 
     private static void onFetched(
-            FetchResponse response, Consumer<@Nullable BatchId> onBatch, Runnable onLeaderLost) {
+            FetchResponse response, Consumer<@Nullable BatchId> onBatch, Runnable retry) {
         FetchResponse.PartitionData data =
                 response.responses().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .findFirst()
                         .orElseGet(FetchResponse.PartitionData::new);
         switch (ErrorCode.of(data.errorCode())) {
-            case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH ->
-                    onLeaderLost.run();
+            case NOT_LEADER_OR_FOLLOWER,
+                    FENCED_LEADER_EPOCH,
+                    UNKNOWN_LEADER_EPOCH,
+                    KAFKA_STORAGE_ERROR ->
+                    retry.run();
             default -> {
                 var scanner = new BatchScanner().over(FollowedPartition.records(data));
                 onBatch.accept(scanner.next() ? BatchId.of(scanner.batch()) : null);

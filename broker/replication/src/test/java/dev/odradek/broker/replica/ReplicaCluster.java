@@ -83,6 +83,9 @@ final class ReplicaCluster {
     /// Whether leaders deny the fetches of consumers, as without Read permission.
     boolean deniesConsumers;
 
+    /// Whether the fetches of consumers fail as they do at a damaged batch.
+    boolean failsConsumerReads;
+
     /// The time that a message takes between two brokers.
     long delayMs = 1;
 

@@ -163,6 +163,14 @@ final class TestChannel implements PeerChannel {
                         new FetchResponse().errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()));
                 return;
             }
+            if (cluster.failsConsumerReads && fetch.replicaState().replicaId() < 0) {
+                var failed =
+                        new FetchResponse.PartitionData()
+                                .errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
+                var topic = new FetchResponse.FetchableTopicResponse().partitions(List.of(failed));
+                respond(exchange, new FetchResponse().responses(List.of(topic)));
+                return;
+            }
             if (cluster.oneRequestAtATime) {
                 fetch.unknownTaggedFields(List.of());
             }

@@ -146,6 +146,12 @@ final class Runbooks {
         }
     }
 
+    private boolean hasWrongEpochs(DamagedSegment segment) {
+        return segment.node.partitions().stream()
+                .filter(replica -> replica.topicPartition().equals(segment.partition))
+                .anyMatch(replica -> cluster.durability.awaitsReplacement(replica.log()));
+    }
+
     /// "Replace a damaged replica"
     private void replace(DamagedSegment segment, PartitionRegistration partition) {
         ClusterNode node = segment.node;
@@ -153,6 +159,7 @@ final class Runbooks {
         if (ScrubWorkload.findsAllDamage(cluster.setup)
                 && segment.hasSpaceForCopy()
                 && !segment.hasLostGaps()
+                && !hasWrongEpochs(segment)
                 && !cluster.durability.of(segment.partition).orElseThrow().isCompacted()
                 && partition.isr().stream()
                         .anyMatch(id ->
