@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +58,7 @@ public final class RemoteCluster implements AutoCloseable {
                     ApiKey.DESCRIBE_CONFIGS,
                     ApiKey.DESCRIBE_ACLS,
                     ApiKey.DESCRIBE_LOG_DIRS,
+                    ApiKey.LIST_PARTITION_REASSIGNMENTS,
                     ApiKey.LIST_GROUPS,
                     ApiKey.DESCRIBE_GROUPS,
                     ApiKey.OFFSET_FETCH);
@@ -77,7 +77,7 @@ public final class RemoteCluster implements AutoCloseable {
     private final List<PeerAddress> bootstrap;
     private final TaskQueue loop;
     private final Map<PeerAddress, PeerChannel> channels = new LinkedHashMap<>();
-    private final Set<PeerAddress> unreachable = new HashSet<>();
+    private final BrokerReachability reachability = new BrokerReachability();
     private RemoteMetadata view = RemoteMetadata.UNKNOWN;
     private int rotation;
     private boolean closed;
@@ -166,11 +166,11 @@ public final class RemoteCluster implements AutoCloseable {
             PeerAddress broker, Api<?, R> api, PeerOutcome<R> outcome) {
         switch (outcome) {
             case PeerOutcome.Responded<R> responded -> {
-                unreachable.remove(broker);
+                reachability.onResponse(broker);
                 return responded.response();
             }
             case PeerOutcome.Failed<R> failed -> {
-                unreachable.add(broker);
+                reachability.onSilence(broker);
                 // An authentication failure is permanent only before the first metadata response.
                 // After that the credentials are known to work, and the broker may just be
                 // starting.
@@ -182,40 +182,35 @@ public final class RemoteCluster implements AutoCloseable {
         }
     }
 
-    /// Sends a request to one broker after another until one responds. The first broker changes
-    /// with each Metadata request, so that one with stale metadata cannot block progress.
+    /// Sends a request to one broker after another until one responds, as [AnyBrokerCall]
+    /// describes. The first broker changes with each Metadata request, so that one with stale
+    /// metadata cannot block progress.
     public <Q extends Message, R extends Message> CompletableFuture<R> sendToAny(
             Api<Q, R> api, RequestBuilder<Q> request) {
         if (api.key() == ApiKey.METADATA) {
             rotation++;
         }
+        boolean isRead = READS.contains(api.key());
+        // Only reads are hedged, so other requests avoid addresses that have not responded yet.
+        var order = isRead ? reachability.silentLast() : reachability.reachableFirst();
         var brokers =
                 Stream.concat(
-                                inTurn(view.brokers().values(), rotation).limit(BROKERS_PER_CALL),
-                                inTurn(bootstrap, 1 - rotation))
+                                inTurn(view.brokers().values(), rotation, order)
+                                        .limit(BROKERS_PER_CALL),
+                                inTurn(bootstrap, 1 - rotation, order))
                         .distinct()
-                        .sorted(Comparator.comparing(unreachable::contains))
+                        .sorted(order)
                         .toList();
-        CompletableFuture<R> result = failedFuture(new MirrorException("No bootstrap server"));
-        for (PeerAddress broker : brokers) {
-            result =
-                    result.exceptionallyCompose(earlier ->
-                            send(broker, api, request)
-                                    .exceptionallyCompose(later -> mostSevere(earlier, later)));
-        }
-        return result;
+        return new AnyBrokerCall<>(
+                        loop, reachability, brokers, isRead, broker -> send(broker, api, request))
+                .start();
     }
 
-    private Stream<PeerAddress> inTurn(Collection<PeerAddress> brokers, int distance) {
+    private static Stream<PeerAddress> inTurn(
+            Collection<PeerAddress> brokers, int distance, Comparator<PeerAddress> order) {
         var rotated = new ArrayList<>(brokers);
         Collections.rotate(rotated, distance);
-        return rotated.stream().sorted(Comparator.comparing(unreachable::contains));
-    }
-
-    /// Returns the earlier failure if it is permanent, and otherwise the later one. A broker that
-    /// is down must not hide that another has rejected the credentials.
-    private static <R> CompletableFuture<R> mostSevere(Throwable earlier, Throwable later) {
-        return failedFuture(MirrorException.isRetriable(earlier) ? later : earlier);
+        return rotated.stream().sorted(order);
     }
 
     /// Sends one request to each leader in [#view]. Every partition gets a value or an error.
@@ -307,6 +302,11 @@ public final class RemoteCluster implements AutoCloseable {
         @Override
         public Q build(short version) {
             return request.build(version);
+        }
+
+        @Override
+        public boolean isOptional() {
+            return request.isOptional();
         }
 
         @Override
