@@ -107,7 +107,7 @@ public record ClientSecurity(BrokerConfig config, String mechanism) {
     ///
     /// @throws InvalidSettingException if SASL lacks a setting
     public static void requireComplete(Map<String, String> client) {
-        if (!client.getOrDefault(PROTOCOL, "").matches("(?i)SASL.*")) {
+        if (!client.getOrDefault(PROTOCOL, "").strip().matches("(?i)SASL.*")) {
             return;
         }
         String jaas = client.get("sasl.jaas.config");

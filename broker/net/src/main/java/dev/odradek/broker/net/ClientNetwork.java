@@ -5,8 +5,10 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ClientSecurity;
+import dev.odradek.broker.config.ClientTerms;
 import dev.odradek.broker.config.LiveThreadCounts;
 import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.net.loop.LoopCounts;
@@ -57,9 +59,13 @@ public final class ClientNetwork implements AutoCloseable {
 
     /// Opens channels with the TLS and SASL settings among the properties of a Kafka client.
     ///
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if they cannot be used
+    /// @throws InvalidSettingException if they cannot be used
     public PeerChannels channels(Map<String, String> client) {
-        return connections.open(ClientSecurity.of(client));
+        try {
+            return connections.open(ClientSecurity.of(client));
+        } catch (InvalidSettingException e) {
+            throw new InvalidSettingException(ClientTerms.reword(e.line()));
+        }
     }
 
     /// Returns the event loop of all channels.

@@ -1,13 +1,16 @@
 package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.ClientSecurity;
 import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.table.SaslSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.network.ListenerName;
@@ -58,7 +61,10 @@ record SaslComponents(
         try {
             Map<String, Object> configs = ListenerConfigs.of(config, listener);
             JaasContext jaas =
-                    JaasContext.loadServerContext(new ListenerName(listener), mechanism, configs);
+                    usesClientEntry(config, listener, mechanism)
+                            ? JaasContext.loadClientContext(Map.of())
+                            : JaasContext.loadServerContext(
+                                    new ListenerName(listener), mechanism, configs);
             if (mechanism.equals(OAUTHBEARER)) {
                 dropOAuthPrefix(configs);
                 if (role == Role.CLIENT) {
@@ -111,6 +117,14 @@ record SaslComponents(
                             + " failed; check its sasl.* settings and CLASSPATH: "
                             + Plugin.describe(e));
         }
+    }
+
+    /// Whether a client takes its login from the `KafkaClient` entry of the JAAS file.
+    private static boolean usesClientEntry(BrokerConfig config, String listener, String mechanism) {
+        return listener.equals(ClientSecurity.LISTENER)
+                && config.getForMechanism(listener, mechanism, SaslSettings.SASL_JAAS_CONFIG)
+                        == null
+                && Configuration.getConfiguration().getAppConfigurationEntry("KafkaClient") != null;
     }
 
     /// Kafka's login handler also runs the token validator, which must start without an expected

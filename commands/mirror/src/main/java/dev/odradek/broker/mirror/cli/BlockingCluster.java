@@ -54,7 +54,7 @@ record BlockingCluster(RemoteCluster remote, Path file) {
             } catch (CompletionException e) {
                 if (attempt == CONNECT_ATTEMPTS || !MirrorException.isRetriable(e)) {
                     throw new MirrorException(
-                            "Cannot connect to the %s. %s. Check bootstrap.servers, security.protocol and the credentials in %s"
+                            "Cannot connect to the %s. %s. Check bootstrap.servers, security.protocol and the ssl.* and sasl.* settings in %s"
                                     .formatted(remote, MirrorException.reason(e), file));
                 }
             }
