@@ -9,10 +9,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateAclsRequest;
 import dev.odradek.wire.message.CreateAclsRequest.AclCreation;
-import dev.odradek.wire.message.DescribeAclsRequest;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Gatherers;
 
 /// Adds the ACLs of the source that the target lacks.
@@ -20,8 +17,7 @@ record AclsCommand(BlockingCluster source, BlockingCluster target, Output output
     private static final int ACLS_PER_REQUEST = 1_000;
 
     boolean run(boolean isDryRun) {
-        Set<AclCreation> missing = read(source);
-        missing.removeAll(read(target));
+        List<AclCreation> missing = read(source).missingFrom(read(target));
         // Denials come first, so that a failure never leaves more access than the source grants.
         for (PermissionType type : List.of(PermissionType.DENY, PermissionType.ALLOW)) {
             var acls = missing.stream().filter(acl -> acl.permissionType() == type.code());
@@ -59,36 +55,11 @@ record AclsCommand(BlockingCluster source, BlockingCluster target, Output output
         return results.stream().allMatch(result -> result.errorCode() == 0);
     }
 
-    private static Set<AclCreation> read(BlockingCluster cluster) {
+    private static RemoteAcls read(BlockingCluster cluster) {
         cluster.connect();
-        var all =
-                new DescribeAclsRequest()
-                        .resourceTypeFilter(ResourceType.ANY.code())
-                        .resourceNameFilter(null)
-                        .patternTypeFilter(PatternType.ANY.code())
-                        .principalFilter(null)
-                        .hostFilter(null)
-                        .operation(AclOperation.ANY.code())
-                        .permissionType(PermissionType.ANY.code());
-        var response = cluster.send(Apis.DESCRIBE_ACLS, all);
-        if (response.errorCode() != 0) {
-            throw new MirrorException(
-                    "Cannot read the ACLs of the %s (%s). It needs an authorizer, and its user the permission DESCRIBE on the cluster"
-                            .formatted(cluster.remote(), ErrorCode.of(response.errorCode())));
-        }
-        var acls = new LinkedHashSet<AclCreation>();
-        for (var resource : response.resources()) {
-            for (var acl : resource.acls()) {
-                acls.add(
-                        new AclCreation()
-                                .resourceType(resource.resourceType())
-                                .resourceName(resource.resourceName())
-                                .resourcePatternType(resource.patternType())
-                                .principal(acl.principal())
-                                .host(acl.host())
-                                .operation(acl.operation())
-                                .permissionType(acl.permissionType()));
-            }
+        RemoteAcls acls = RemoteAcls.read(cluster);
+        if (!acls.isReadable()) {
+            throw new MirrorException(acls.failure(cluster));
         }
         return acls;
     }

@@ -24,7 +24,17 @@ public record RemoteMetadata(
 
     /// @param id zero if the cluster has no topic IDs
     /// @param leaders by partition index
-    public record Topic(Uuid id, boolean isInternal, List<Leader> leaders) {}
+    /// @param replicas by partition index
+    public record Topic(
+            Uuid id, boolean isInternal, List<Leader> leaders, List<Replicas> replicas) {
+        /// A topic whose replicas are unknown.
+        public Topic(Uuid id, boolean isInternal, List<Leader> leaders) {
+            this(id, isInternal, leaders, List.of());
+        }
+    }
+
+    /// The number of replicas of a partition, and of those in its ISR.
+    public record Replicas(int assigned, int inSync) {}
 
     /// @param id -1 if the partition has no leader
     /// @param epoch -1 if unknown
@@ -40,16 +50,26 @@ public record RemoteMetadata(
             view.brokers.put(broker.nodeId(), new PeerAddress(broker.host(), broker.port()));
         }
         for (var topic : response.topics()) {
-            List<Leader> leaders =
+            var partitions =
                     topic.partitions().stream()
                             .sorted(
                                     Comparator.comparingInt(
                                             MetadataResponsePartition::partitionIndex))
+                            .toList();
+            List<Leader> leaders =
+                    partitions.stream()
                             .map(each -> new Leader(each.leaderId(), each.leaderEpoch()))
+                            .toList();
+            List<Replicas> replicas =
+                    partitions.stream()
+                            .map(each ->
+                                    new Replicas(
+                                            each.replicaNodes().size(), each.isrNodes().size()))
                             .toList();
             if (topic.name() != null && !leaders.isEmpty()) {
                 view.topics.put(
-                        topic.name(), new Topic(topic.topicId(), topic.isInternal(), leaders));
+                        topic.name(),
+                        new Topic(topic.topicId(), topic.isInternal(), leaders, replicas));
             }
         }
         return view;
@@ -59,6 +79,17 @@ public record RemoteMetadata(
     public int partitionCount(String name) {
         Topic topic = topics.get(name);
         return topic == null ? 0 : topic.leaders.size();
+    }
+
+    /// Returns an empty list for an unknown topic.
+    public List<Replicas> replicas(String name) {
+        Topic topic = topics.get(name);
+        return topic == null ? List.of() : topic.replicas;
+    }
+
+    /// Returns the number of replicas of a topic's thinnest partition, or 0 for an unknown topic.
+    public int fewestReplicas(String name) {
+        return replicas(name).stream().mapToInt(Replicas::assigned).min().orElse(0);
     }
 
     public List<TopicPartition> partitions(Collection<String> names) {

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which configs a mirror takes from its source.
-final class CopiedConfigs {
-    /// The topic configs that are never copied: those that depend on the cluster, and those that
-    /// hold the mirror's state.
+public final class CopiedConfigs {
+    /// The topic configs that do not follow the source: those that depend on the cluster, and those
+    /// that hold the mirror's state. [MirrorCreator] sets `min.insync.replicas` once.
     private static final Pattern LOCAL =
             Pattern.compile(
                     "(odradek|remote|local|internal)\\..*|.*\\.throttled\\.replicas"
@@ -91,13 +91,14 @@ final class CopiedConfigs {
 
     /// Returns the source topic's `delete.retention.ms`, or -1 if the source never removes
     /// tombstones by compaction.
-    static long tombstoneRetentionMs(TopicConfigs source) {
+    public static long tombstoneRetentionMs(TopicConfigs source) {
         boolean isCompacted =
                 source.values().getOrDefault("cleanup.policy", "").contains("compact");
         return isCompacted ? number(source, "delete.retention.ms") : -1;
     }
 
-    private static long number(TopicConfigs configs, String name) {
+    /// Returns -1 if the config is absent or not a number.
+    static long number(TopicConfigs configs, String name) {
         try {
             return Long.parseLong(configs.values().getOrDefault(name, "-1"));
         } catch (NumberFormatException _) {

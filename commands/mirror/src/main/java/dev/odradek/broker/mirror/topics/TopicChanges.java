@@ -1,10 +1,11 @@
 package dev.odradek.broker.mirror.topics;
 
-import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
+import dev.odradek.broker.mirror.cluster.ReplicationFactors;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.metadata.TopicMirror;
@@ -12,9 +13,6 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreatePartitionsRequest;
 import dev.odradek.wire.message.CreatePartitionsRequest.CreatePartitionsTopic;
-import dev.odradek.wire.message.CreateTopicsRequest;
-import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
-import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,59 +44,45 @@ final class TopicChanges {
     /// list yet.
     final Set<String> unseen = new TreeSet<>();
 
-    private final List<CreatableTopic> created = new ArrayList<>();
+    private final Map<String, NewMirror> created = new TreeMap<>();
+    private final @Nullable RemoteCluster source;
     private final RemoteCluster target;
+    private final @Nullable Short replicationFactor;
 
     TopicChanges(RemoteCluster target) {
+        this(null, target, null);
+    }
+
+    /// @param source null to take replication factors from metadata alone
+    /// @param replicationFactor of new mirrors; null to derive it from each source topic
+    TopicChanges(
+            @Nullable RemoteCluster source,
+            RemoteCluster target,
+            @Nullable Short replicationFactor) {
+        this.source = source;
         this.target = target;
+        this.replicationFactor = replicationFactor;
     }
 
     void create(
             String name,
-            RemoteMetadata source,
+            RemoteMetadata view,
             TopicConfigs original,
             RandomGenerator random,
             long nowMs) {
-        RemoteMetadata.Topic topic = requireNonNull(source.topics().get(name));
-        int epoch =
-                topic.leaders().stream()
-                        .mapToInt(RemoteMetadata.Leader::epoch)
-                        .reduce(0, Math::max);
-        var mirror =
-                TopicMirror.copying(
-                                source.clusterId(),
-                                topic.id(),
-                                CopiedConfigs.sizeLimit(original),
-                                random.nextLong(TopicMirror.PRODUCER_ID_MIN),
-                                epoch + TopicMirror.EPOCH_DISTANCE)
-                        .created(nowMs);
-        var overrides = new TreeMap<>(CopiedConfigs.of(original));
-        overrides.put(TopicMirror.CONFIG, mirror.toString());
-        overrides.put(TopicMirror.SIZE_LIMIT, "0");
-        var copy =
-                new CreatableTopic()
-                        .name(name)
-                        .numPartitions(topic.leaders().size())
-                        .replicationFactor((short) -1);
-        overrides.forEach((key, value) ->
-                copy.configs().add(new CreatableTopicConfig().name(key).value(value)));
-        created.add(copy);
+        long producerShift = random.nextLong(TopicMirror.PRODUCER_ID_MIN);
+        created.put(name, NewMirror.of(name, view, original, producerShift, nowMs));
     }
 
     /// Applies the changes to the target. The mirrors' states are stored in other requests than
     /// their copied configs, so that a rejected config cannot delay a state.
     CompletableFuture<?> apply() {
-
         return MirroredTopics.store(target, states)
                 .thenCompose(this::addPartitions)
                 .thenCompose(_ -> TopicConfigs.alter(target, configs))
                 .thenAccept(altered -> report("change its configs", altered))
-                .thenCompose(_ ->
-                        Futures.inBatches(
-                                created,
-                                topic -> 1 + topic.numPartitions() + topic.configs().size(),
-                                RemoteCluster.RECORDS_PER_REQUEST,
-                                this::createTopics));
+                .thenCompose(_ -> readFactors())
+                .thenCompose(_ -> createMirrors());
     }
 
     /// Adds the new partitions, but only to topics whose mirror state was just stored. If the
@@ -127,21 +112,33 @@ final class TopicChanges {
                 });
     }
 
-    private CompletableFuture<?> createTopics(List<CreatableTopic> topics) {
-        var request = new CreateTopicsRequest().topics(topics).timeoutMs(TIMEOUT_MS);
-        return target.sendToAny(Apis.CREATE_TOPICS, _ -> request)
-                .thenAccept(response -> {
-                    var results = new Results<String, Boolean>();
-                    for (var each : response.topics()) {
-                        if (each.errorCode() == ErrorCode.TOPIC_ALREADY_EXISTS.code()) {
-                            unseen.add(each.name());
-                        } else {
-                            results.add(each.name(), each.errorCode(), each.errorMessage(), true);
-                        }
+    private CompletableFuture<?> readFactors() {
+        if (source == null) {
+            return completedFuture(true);
+        }
+        return ReplicationFactors.read(source, created.keySet())
+                .thenAccept(factors ->
+                        created.replaceAll((name, mirror) -> mirror.withOriginalFactor(factors)));
+    }
+
+    private CompletableFuture<?> createMirrors() {
+        var creator = new MirrorCreator(target, replicationFactor, false);
+        return creator.create(List.copyOf(created.values()))
+                .whenComplete((_, _) -> onCreated(creator));
+    }
+
+    private void onCreated(MirrorCreator creator) {
+        Results<String, TopicReplication> results = creator.results();
+        results.values().keySet().forEach(name -> LOG.info("Created mirror {}", name));
+        creator.shortfalls().forEach((name, text) -> LOG.warn("Mirror {} has {}", name, text));
+        unseen.addAll(results.values().keySet());
+        results.errors()
+                .forEach((name, error) -> {
+                    if (error.code() == ErrorCode.TOPIC_ALREADY_EXISTS) {
+                        unseen.add(name);
+                    } else {
+                        obstacles.put(name, "Cannot create its mirror: " + error);
                     }
-                    results.values().keySet().forEach(name -> LOG.info("Created mirror {}", name));
-                    report("create its mirror", results);
-                    unseen.addAll(results.values().keySet());
                 });
     }
 
