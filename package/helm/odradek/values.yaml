@@ -173,9 +173,13 @@ mirror:
   # A Secret with source.properties, target.properties and the files that they name. It is mounted at /etc/odradek/mirror.
   # The user in target.properties needs Alter on the cluster.
   secretName: ""
-  # Regular expressions that match whole names.
+  # Regular expressions that match whole names. Each value is a list, or a string with commas between the expressions.
   topics: ""
+  excludeTopics: ""
   groups: ".*"
+  excludeGroups: ""
+  # The replication factor of new mirrors. 0 means that of each source topic, but at least this cluster's default.
+  replicationFactor: 0
   # 0 means no limit.
   bytesPerSecond: 0
   resources:

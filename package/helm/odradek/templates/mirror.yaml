@@ -1,5 +1,15 @@
+{{- /* Takes an option and a string or a list, and repeats the option for each item. */}}
+{{- define "odradek.mirrorNames" }}
+{{- $option := first . }}
+{{- with index . 1 }}
+{{- range kindIs "string" . | ternary (list .) . }}
+            - {{ print $option "=" . | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- if (.Values.mirror).enabled }}
 {{- $mirror := .Values.mirror }}
+{{- if not $mirror.topics }}{{ fail "mirror.enabled needs mirror.topics" }}{{ end }}
 {{- $selector := include "odradek.mirrorSelector" . | fromYaml }}
 apiVersion: apps/v1
 kind: Deployment
@@ -29,9 +39,12 @@ spec:
             - --source=/etc/odradek/mirror/source.properties
             - --target=/etc/odradek/mirror/target.properties
             - run
-            - {{ print "--topics=" (required "mirror.enabled needs mirror.topics" $mirror.topics) | quote }}
-            {{- with $mirror.groups }}
-            - {{ print "--groups=" . | quote }}
+            {{- include "odradek.mirrorNames" (list "--topics" $mirror.topics) }}
+            {{- include "odradek.mirrorNames" (list "--exclude-topics" $mirror.excludeTopics) }}
+            {{- include "odradek.mirrorNames" (list "--groups" $mirror.groups) }}
+            {{- include "odradek.mirrorNames" (list "--exclude-groups" $mirror.excludeGroups) }}
+            {{- with $mirror.replicationFactor }}
+            - --replication-factor={{ int . }}
             {{- end }}
             {{- with $mirror.bytesPerSecond }}
             - --rate={{ int64 . }}

@@ -98,6 +98,29 @@ class ChartTest {
     }
 
     @Test
+    void mirrorTakesListsExclusionsAndAReplicationFactor() {
+        assertThat(render(MIRROR))
+                .containsIgnoringWhitespaces(
+                        "- run - \"--topics=orders.*\" - \"--groups=.*\" - --metrics");
+        assertThat(
+                        render(
+                                "--set=mirror.enabled=true,mirror.secretName=clients,mirror.replicationFactor=2",
+                                "--set=mirror.topics={a,b},mirror.excludeTopics=c,mirror.groups={d},mirror.excludeGroups={e,f}"))
+                .containsIgnoringWhitespaces(
+                        """
+                        - run
+                        - "--topics=a"
+                        - "--topics=b"
+                        - "--exclude-topics=c"
+                        - "--groups=d"
+                        - "--exclude-groups=e"
+                        - "--exclude-groups=f"
+                        - --replication-factor=2
+                        """);
+        assertRejected(MIRROR + ",mirror.replicationFactor=-1", "mirror/replicationFactor");
+    }
+
+    @Test
     void mirrorRestartsNoNodeAndMayUseTheClientPort() {
         assertThat(render(STATEFUL_SETS, MIRROR)).isEqualTo(render(STATEFUL_SETS));
         assertThat(render("--show-only=templates/networkpolicy.yaml", MIRROR))
