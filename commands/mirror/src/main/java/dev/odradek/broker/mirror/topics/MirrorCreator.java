@@ -99,7 +99,7 @@ public final class MirrorCreator {
                 });
     }
 
-    /// Whether the target's defaults may not do. They always do for a source with one replica.
+    /// Whether the target's defaults may be too weak, which they never are for one replica.
     private boolean needsChoice(NewMirror mirror) {
         return factor != null || mirror.originalFactor() > 1;
     }
@@ -170,8 +170,7 @@ public final class MirrorCreator {
         if (!needsChoice(mirror)) {
             return List.of(ReplicationChoice.DEFAULTS);
         }
-        // The defaults are unknown only if the target rejects them, so they set no lower limit.
-        Defaults known = defaults == null ? new Defaults(1, 1) : defaults;
+        Defaults known = requireNonNullElse(defaults, Defaults.UNKNOWN);
         if (factor != null) {
             return ReplicationChoice.between(factor, factor, mirror, known);
         }

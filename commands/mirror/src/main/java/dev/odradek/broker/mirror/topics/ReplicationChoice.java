@@ -30,7 +30,11 @@ record ReplicationChoice(int factor, int minIsr) {
 
     /// The target's `default.replication.factor` and `min.insync.replicas`. The latter may exceed
     /// the former.
-    record Defaults(int factor, int minIsr) {}
+    record Defaults(int factor, int minIsr) {
+        /// Stands for defaults that the target rejects. They set no lower limit, and imply no
+        /// minimum ISR.
+        static final Defaults UNKNOWN = new Defaults(1, 0);
+    }
 
     /// Returns the source's minimum ISR, or the target's if that is higher. A value that is set on
     /// the source topic itself is a deliberate choice, so it is not raised at the same factor.

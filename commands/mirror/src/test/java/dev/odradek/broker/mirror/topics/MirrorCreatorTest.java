@@ -110,6 +110,16 @@ class MirrorCreatorTest {
     }
 
     @Test
+    void setsTheMinIsrIfAPolicyHidesTheDefaults() {
+        source.factors.put("orders", 2);
+        source.model.defaults.put(MIN_ISR, "1");
+        target.model.defaults.put(MIN_ISR, "2");
+        target.policy = (factor, _) -> factor > 1;
+        create(null);
+        assertThat(replication("orders")).isEqualTo("2/1");
+    }
+
+    @Test
     void takesTheMostThatAPolicyAllows() {
         target.policy = (factor, _) -> factor <= 2;
         create(null);
