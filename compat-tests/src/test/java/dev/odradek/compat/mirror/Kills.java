@@ -11,7 +11,14 @@ import java.util.concurrent.ExecutionException;
 
 /// Kills the copier, a node of the target and a broker of the source in turn. After each kill, new
 /// records must reach the target; in a replicated cluster, before the killed node returns.
-record Kills(SourceCluster source, Cluster target, Operator operator, SourceLoad load) {
+///
+/// @param meanwhile runs once for each kill; in a replicated cluster, while the node is down
+record Kills(
+        SourceCluster source,
+        Cluster target,
+        Operator operator,
+        SourceLoad load,
+        Runnable meanwhile) {
     /// Settings with which a KRaft cluster soon accepts the loss or the return of a node.
     static final Map<String, String> SHORT_SESSIONS =
             Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500");
@@ -31,7 +38,8 @@ record Kills(SourceCluster source, Cluster target, Operator operator, SourceLoad
             int count = counts.merge(victim, 1, Integer::sum);
             switch (victim) {
                 case COPIER -> {
-                    operator.killAndRestartCopier();
+                    operator.killCopier();
+                    operator.follow(Operator.COPY);
                     awaitProgress();
                 }
                 case TARGET -> killInTarget(1 + random.nextInt(target.members().size()));
@@ -69,6 +77,7 @@ record Kills(SourceCluster source, Cluster target, Operator operator, SourceLoad
     }
 
     private void awaitProgress() throws ExecutionException, InterruptedException {
+        meanwhile.run();
         load.advance();
         load.awaitCopy(target.bootstrap(), operator);
     }

@@ -88,7 +88,7 @@ class MirrorCommandIT {
         produce(source, "shop-returns", 1);
         commit("billing", "shop-orders");
         assertThat(mirror(0, BOTH + "check --topics shop.* --groups billing"))
-                .isEqualTo("Ready to mirror. Topics: 2, partitions: 2, groups: 1, size: 0.0 MB\n");
+                .startsWith("Ready to mirror. Topics: 2, partitions: 2, groups: 1, size: 0.0 MB\n");
 
         String metrics = "127.0.0.1:" + Ports.free();
         try (Child copier = launch(BOTH + "run --topics shop.* --metrics " + metrics)) {
@@ -138,11 +138,17 @@ class MirrorCommandIT {
     }
 
     @Test
-    void warnsOfRepartitionTopics() throws Exception {
+    void namesWhatTheSelectionMisses() throws Exception {
         produce(source, "app-repartition", 1);
+        commit("app", "app-repartition");
 
-        assertThat(mirror(0, BOTH + "check --topics app.*"))
-                .contains("Kafka Streams purges app-repartition");
+        assertThat(mirror(0, BOTH + "check --topics app.*,ap --groups ap"))
+                .contains(
+                        "groups: 0,",
+                        "No topic of the source matches ap in --topics",
+                        "No group of the source matches ap in --groups",
+                        "Group app has offsets in the selected topics, but is not copied")
+                .doesNotContain("app-repartition");
     }
 
     @Test
@@ -166,6 +172,14 @@ class MirrorCommandIT {
                 .containsOnlyOnce("Raise its retention")
                 .contains("\"names\":[\"log-a\",\"log-b\"]")
                 .containsPattern("\"bytes\":\\d{3},");
+    }
+
+    @Test
+    void aclsNamesTheMissingPermission() throws IOException {
+        writeClient("source-guest", source, "guest", Map.of());
+
+        assertThat(mirror(1, "--source source-guest --target target acls"))
+                .contains("Cannot read the ACLs of the source", "DESCRIBE on the cluster");
     }
 
     @Test
@@ -202,7 +216,8 @@ class MirrorCommandIT {
                         "target needs the permissions [READ, WRITE, DELETE, ALTER, ALTER_CONFIGS]",
                         "target needs the permission ALTER on the cluster",
                         "cannot create the mirror private",
-                        "READ on group audit")
+                        "READ on group audit",
+                        "Cannot read the ACLs of the source")
                 .doesNotContain("unrelated");
     }
 
@@ -222,6 +237,8 @@ class MirrorCommandIT {
 
     @Test
     void addsOnlyMissingAcls() {
+        assertThat(mirror(0, BOTH + "check --topics a"))
+                .contains("The target lacks 5 of the source's");
         assertThat(mirror(0, BOTH + "acls --dry-run")).contains("ACLs missing: 5");
         assertThat(mirror(0, BOTH + "acls"))
                 .contains("ALLOW User:guest from * to DESCRIBE TOPIC * (LITERAL)", "ACLs added: 5");
@@ -230,6 +247,7 @@ class MirrorCommandIT {
                         "the broker to apply the ACLs",
                         () -> mirror(0, BOTH + "acls --dry-run"),
                         "ACLs missing: 0\n"::equals);
+        assertThat(mirror(0, BOTH + "check --topics a")).doesNotContain("ACLs");
     }
 
     @ParameterizedTest
@@ -258,6 +276,7 @@ class MirrorCommandIT {
                     security.protocol | SSL            | Check bootstrap.servers, security.protocol
                     security.protocol | TLS            | must be PLAINTEXT, SSL
                     bootstrap.servers | 127.0.0.1      | must be a list of HOST:PORT
+                    sasl.jaas.config  | org.Absent required; | The SASL mechanism PLAIN cannot be used: the JAAS login failed
                     """)
     void explainsWrongSettings(String name, String value, String message) throws IOException {
         writeClient("wrong", source, "mirror", Map.of(name, value));

@@ -35,6 +35,21 @@ import org.apache.kafka.common.resource.ResourceType;
 record MirrorUser(Certificates certificates) {
     static final SaslLogin LOGIN = new SaslLogin("SCRAM-SHA-512", "mirror", "secret");
 
+    /// The user of [OrderCounts].
+    static final SaslLogin APPLICATION = new SaslLogin(LOGIN.mechanism(), OrderCounts.ID, "secret");
+
+    static final List<AclBinding> APPLICATION_ACLS =
+            Stream.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
+                    .map(type ->
+                            new AclBinding(
+                                    new ResourcePattern(type, OrderCounts.ID, PatternType.PREFIXED),
+                                    new AccessControlEntry(
+                                            "User:" + APPLICATION.user(),
+                                            "*",
+                                            AclOperation.ALL,
+                                            AclPermissionType.ALLOW)))
+                    .toList();
+
     static final List<AclBinding> SOURCE_ACLS =
             Stream.of(
                             allow(ResourceType.TOPIC, READ, DESCRIBE_CONFIGS),
@@ -89,15 +104,24 @@ record MirrorUser(Certificates certificates) {
         return settings;
     }
 
-    /// Creates the ACLs, and returns the user's client settings.
-    Clients admit(Node node, List<AclBinding> acls)
+    /// Returns the options of the storage tool that create both users.
+    static List<String> addUsers() {
+        return Stream.concat(LOGIN.addScram().stream(), APPLICATION.addScram().stream()).toList();
+    }
+
+    static void grant(List<Node> brokers, List<AclBinding> acls)
             throws ExecutionException, InterruptedException {
-        try (Admin admin = Clients.of(node.bootstrap()).admin()) {
+        try (Admin admin = Clients.of(brokers.getFirst().bootstrap()).admin()) {
             admin.createAcls(acls).all().get();
         }
-        awaitAcls(node, acls);
-        return Clients.of(node.bootstrap(LISTENER))
-                .with(LOGIN.settings())
+        brokers.forEach(broker -> awaitAcls(broker, acls));
+    }
+
+    /// Returns the client settings of a user.
+    Clients client(SaslLogin login, List<Node> brokers) {
+        var addresses = brokers.stream().map(broker -> broker.bootstrap(LISTENER)).toList();
+        return Clients.of(String.join(",", addresses))
+                .with(login.settings())
                 .with(certificates.trust())
                 .with("security.protocol", "SASL_SSL");
     }

@@ -1,5 +1,8 @@
 package dev.odradek.compat.mirror;
 
+import static dev.odradek.compat.mirror.MirrorUser.APPLICATION;
+import static dev.odradek.compat.mirror.MirrorUser.APPLICATION_ACLS;
+import static dev.odradek.compat.mirror.MirrorUser.LOGIN;
 import static dev.odradek.compat.mirror.Operator.ACLS;
 import static dev.odradek.compat.mirror.Operator.CHECK;
 import static dev.odradek.compat.mirror.Operator.COPY;
@@ -8,8 +11,10 @@ import static dev.odradek.compat.mirror.Operator.SWITCH;
 import static dev.odradek.compat.mirror.Operator.WATCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.KafkaRelease;
+import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Page;
@@ -19,6 +24,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -45,33 +54,68 @@ class MirroringPageIT {
         moveFromZooKeeper(SourceCluster.LAST_OF_2, 2, 3, KILLS);
     }
 
+    /// The target's defaults are one replica, and its only ACLs are those of the mirror's user.
     @Test
     void movesFromSecuredClusterAcrossKills() throws Exception {
         var user = MirrorUser.create();
         var settings = new HashMap<>(user.brokerSettings());
         settings.putAll(Kills.SHORT_SESSIONS);
-        List<String> addUser = MirrorUser.LOGIN.addScram();
-        try (var source = SourceCluster.withKraft("mirror-secured-source", settings, addUser);
-                var target = Cluster.create("mirror-secured-target", Shape.combined(1), settings)) {
+        var thin = new HashMap<>(settings);
+        thin.putAll(Map.of("default.replication.factor", "1", "min.insync.replicas", "1"));
+        List<String> addUsers = MirrorUser.addUsers();
+        try (var source = SourceCluster.withKraft("mirror-secured-source", 3, settings, addUsers);
+                var target = Cluster.create("mirror-secured-target", Shape.combined(3), thin)) {
             source.start();
             // A clean exit writes the class data archive, which shortens each restart.
             source.broker(1).stop().start(Kind.KAFKA);
-            Node node = target.format(addUser.toArray(String[]::new)).start().member(1).node();
-            try (var operator =
-                    new Operator(
-                            source.directory(),
-                            user.admit(source.broker(1), MirrorUser.SOURCE_ACLS),
-                            user.admit(node, MirrorUser.TARGET_ACLS))) {
-                move(
-                        source,
-                        target,
-                        operator,
-                        KILLS,
-                        () -> {
-                            operator.follow(ACLS);
-                            MirrorUser.awaitAcls(node, MirrorUser.SOURCE_ACLS);
-                        });
-            }
+            target.format(addUsers.toArray(String[]::new)).start();
+            moveWithStreams(source, target, user);
+        }
+    }
+
+    private static void moveWithStreams(SourceCluster source, Cluster target, MirrorUser user)
+            throws Exception {
+        List<Node> from = source.brokers();
+        List<Node> to = target.members().stream().map(Member::node).toList();
+        MirrorUser.grant(from, MirrorUser.SOURCE_ACLS);
+        MirrorUser.grant(from, APPLICATION_ACLS);
+        MirrorUser.grant(to, MirrorUser.TARGET_ACLS);
+        try (var operator =
+                        new Operator(
+                                source.directory(),
+                                user.client(LOGIN, from),
+                                user.client(LOGIN, to));
+                var streams = new StreamsLoad(source);
+                var load = new SourceLoad(source, SEED)) {
+            streams.start("before", source.bootstrap(), user.client(APPLICATION, from));
+            load.advance();
+            operator.follow(CHECK, ACLS);
+            to.forEach(node -> MirrorUser.awaitAcls(node, APPLICATION_ACLS));
+            startCopy(target, operator, load);
+            assertReplicated(target, OrderCounts.INPUT);
+            new Kills(source, target, operator, load, streams::feed).run(KILLS, SEED);
+
+            operator.killCopier();
+            streams.awaitPurge();
+            operator.follow(COPY, WATCH);
+
+            streams.finish();
+            switchClients(source, target, operator, load);
+            streams.start("after", target.bootstrap(), user.client(APPLICATION, to));
+            streams.finish();
+            assertKafkaCanReplaceNode(target, load);
+        }
+    }
+
+    private static void assertReplicated(Cluster target, String topic) throws Exception {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        try (Admin admin = Clients.of(target.bootstrap()).admin()) {
+            assertThat(admin.describeTopics(List.of(topic)).allTopicNames().get().values())
+                    .flatMap(TopicDescription::partitions)
+                    .allMatch(partition -> partition.replicas().size() == 3);
+            assertThat(admin.describeConfigs(List.of(resource)).all().get().values())
+                    .map(configs -> configs.get("min.insync.replicas").value())
+                    .containsExactly("2");
         }
     }
 
@@ -87,33 +131,37 @@ class MirroringPageIT {
                 var operator = new Operator(source, target.bootstrap())) {
             source.start();
             target.format().start();
-            move(source, target, operator, kills, () -> {});
+            try (var load = new SourceLoad(source, SEED)) {
+                load.advance();
+                operator.follow(CHECK);
+                startCopy(target, operator, load);
+                new Kills(source, target, operator, load, () -> {}).run(kills, SEED);
+                switchClients(source, target, operator, load);
+                assertKafkaCanReplaceNode(target, load);
+            }
         }
     }
 
-    private static void move(
-            SourceCluster source, Cluster target, Operator operator, int kills, Runnable copyAcls)
+    private static void startCopy(Cluster target, Operator operator, SourceLoad load) {
+        load.awaitCompaction();
+        operator.follow(COPY, WATCH);
+        load.awaitCopy(target.bootstrap(), operator);
+    }
+
+    /// Shuts down the load, stops the mirror, and verifies the target without the source.
+    private static void switchClients(
+            SourceCluster source, Cluster target, Operator operator, SourceLoad load)
             throws Exception {
-        try (var load = new SourceLoad(source, SEED)) {
-            load.advance();
-            operator.follow(CHECK);
-            load.awaitCompaction();
-            operator.follow(COPY, WATCH);
-            load.awaitCopy(target.bootstrap(), operator);
-            new Kills(source, target, operator, load).run(kills, SEED);
-            copyAcls.run();
-            load.advance();
-            Contents original = load.finish();
+        load.advance();
+        Contents original = load.finish();
 
-            operator.switchClients();
+        operator.switchClients();
 
-            load.assertSameBounds(target.bootstrap());
-            source.kill();
-            load.assertSameRecords(target.bootstrap(), original);
-            load.assertGroupContinues(target.bootstrap(), original);
-            load.assertWritable(target.bootstrap());
-            assertKafkaCanReplaceNode(target, load);
-        }
+        load.assertSameBounds(target.bootstrap());
+        source.kill();
+        load.assertSameRecords(target.bootstrap(), original);
+        load.assertGroupContinues(target.bootstrap(), original);
+        load.assertWritable(target.bootstrap());
     }
 
     private static void assertKafkaCanReplaceNode(Cluster target, SourceLoad load) {

@@ -38,7 +38,7 @@ final class Operator implements AutoCloseable {
         machine = Machine.start(directory, Map.of("PATH", path));
     }
 
-    private static void write(Path file, Clients client) throws IOException {
+    static void write(Path file, Clients client) throws IOException {
         Files.write(
                 file,
                 client.settings().entrySet().stream()
@@ -59,9 +59,8 @@ final class Operator implements AutoCloseable {
     }
 
     /// Fails if the copier has exited by itself.
-    void killAndRestartCopier() {
+    void killCopier() {
         machine.succeeds("kill -9 \"$(cat mirror.pid)\"; cat mirror.log >> killed.log");
-        follow(COPY);
     }
 
     /// Returns the output of `describe`.
@@ -87,6 +86,10 @@ final class Operator implements AutoCloseable {
                                                     copied.getOrDefault(end.getKey(), -1L)
                                                             >= end.getValue()));
         }
+    }
+
+    void awaitCopierOutput(String text) {
+        var _ = Await.until(text, this::copierOutput, output -> output.contains(text));
     }
 
     String copierOutput() {

@@ -1,9 +1,12 @@
 package dev.odradek.compat.mirror;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.KafkaRelease;
+import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.harness.ZooKeeper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,15 +42,18 @@ final class SourceCluster implements AutoCloseable {
         this.zooKeeper = zooKeeper;
     }
 
-    /// Formats a node of the reference release.
+    /// Formats combined nodes of the reference release.
     static SourceCluster withKraft(
-            String name, Map<String, String> overrides, List<String> formatOptions) {
+            String name, int size, Map<String, String> overrides, List<String> formatOptions) {
         var settings = new HashMap<>(EAGER_CLEANER);
         settings.putAll(overrides);
         var options = new ArrayList<>(formatOptions);
-        options.addAll(List.of("--standalone", "-t", ID));
-        return new SourceCluster(
-                List.of(Node.create(name, settings).format(Kind.KAFKA, options)), null);
+        options.addAll(List.of("-t", ID));
+        Cluster cluster =
+                Cluster.create(name, Shape.combined(size), settings)
+                        .of(Kind.KAFKA)
+                        .format(options.toArray(String[]::new));
+        return new SourceCluster(cluster.members().stream().map(Member::node).toList(), null);
     }
 
     /// Starts ZooKeeper, and configures the brokers.
@@ -98,6 +104,10 @@ final class SourceCluster implements AutoCloseable {
 
     int size() {
         return brokers.size();
+    }
+
+    List<Node> brokers() {
+        return brokers;
     }
 
     Node broker(int id) {
