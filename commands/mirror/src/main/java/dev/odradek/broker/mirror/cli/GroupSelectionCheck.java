@@ -63,7 +63,7 @@ record GroupSelectionCheck(
                         .add(
                                 "Share group ",
                                 group,
-                                " is not copied. If it reads the selected topics, set its offsets in the target with kafka-share-groups.sh before its members start there");
+                                " is not copied while the mirror runs. If it reads the selected topics, check its start offsets in the target with kafka-share-groups.sh before its members start there");
             }
         });
         for (String item : selection.unmatched(types.keySet())) {

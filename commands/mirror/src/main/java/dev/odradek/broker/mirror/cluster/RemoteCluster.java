@@ -61,6 +61,7 @@ public final class RemoteCluster implements AutoCloseable {
                     ApiKey.LIST_PARTITION_REASSIGNMENTS,
                     ApiKey.LIST_GROUPS,
                     ApiKey.DESCRIBE_GROUPS,
+                    ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
                     ApiKey.OFFSET_FETCH);
 
     /// The last versions that identify topics by name.
