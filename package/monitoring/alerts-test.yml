@@ -861,3 +861,44 @@ tests:
               summary: The mirror orders has not caught up with its source for 15 minutes.
               runbook_url: docs/operating/runbook-alerts.md#a-mirror-is-behind
       - {eval_time: 20m, alertname: OdradekMirrorLagging, exp_alerts: []}
+      - {eval_time: 19m, alertname: OdradekMirrorOffsetsStale, exp_alerts: []}
+
+  # The offsets of "orders" are copied until 5m, and those of "bills" from 10m on. "first" has never caught up, and "halted" has halted.
+  - name: group offsets of mirrors
+    interval: 1m
+    input_series:
+      - series: odradek_node_info{job="kafka", instance="a1", cluster_id="a", node_id="1"}
+        values: 1x30
+      - series: odradek_lag_offsets{job="kafka", instance="a1"}
+        values: 0x30
+      - series: odradek_server_mirror_sincecaughtupms{job="kafka", instance="a1", topic="orders"}
+        values: 0x30
+      - series: odradek_server_mirror_sincecaughtupms{job="kafka", instance="a1", topic="bills"}
+        values: 0x30
+      - series: odradek_server_mirror_sincecaughtupms{job="kafka", instance="a1", topic="first"}
+        values: -1x30
+      - series: odradek_server_mirror_sincecaughtupms{job="kafka", instance="a1", topic="halted"}
+        values: 0x30
+      - series: odradek_server_mirror_halted{job="kafka", instance="a1", topic="halted"}
+        values: 1x30
+      - series: odradek_mirror_offsets_copied_timestamp_seconds{job="kafka", instance="a1", topic="orders"}
+        values: 0+60x5 300x24
+      - series: odradek_mirror_offsets_copied_timestamp_seconds{job="kafka", instance="a1", topic="bills"}
+        values: _x10 600+60x20
+    alert_rule_test:
+      - {eval_time: 4m, alertname: OdradekMirrorOffsetsStale, exp_alerts: []}
+      - eval_time: 5m
+        alertname: OdradekMirrorOffsetsStale
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a}
+            exp_annotations:
+              summary: The group offsets of 1 mirrors are more than 15 minutes old, or were never copied.
+              runbook_url: docs/operating/runbook-alerts.md#the-group-offsets-of-a-mirror-are-stale
+      - {eval_time: 20m, alertname: OdradekMirrorOffsetsStale, exp_alerts: []}
+      - eval_time: 21m
+        alertname: OdradekMirrorOffsetsStale
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a}
+            exp_annotations:
+              summary: The group offsets of 1 mirrors are more than 15 minutes old, or were never copied.
+              runbook_url: docs/operating/runbook-alerts.md#the-group-offsets-of-a-mirror-are-stale

@@ -472,3 +472,29 @@ groups:
         annotations:
           summary: The mirror {{ $labels.topic }} has not caught up with its source for 15 minutes.
           runbook_url: docs/operating/runbook-alerts.md#a-mirror-is-behind
+
+      # Counts the mirrors that have caught up once, and have no recent copy of their offsets. A scrape without the groups' metrics
+      # lacks that time, so the last condition requires them.
+      - alert: OdradekMirrorOffsetsStale
+        expr: |
+          count by (cluster_id) (
+            max by (cluster_id, topic) (
+              odradek_server_mirror_sincecaughtupms
+              * on (job, instance) group_left (cluster_id) odradek_node_info
+            ) >= 0
+            unless time() - max by (cluster_id, topic) (
+              odradek_mirror_offsets_copied_timestamp_seconds
+              * on (job, instance) group_left (cluster_id) odradek_node_info
+            ) <= 10 * 60
+            unless max by (cluster_id, topic) (
+              odradek_server_mirror_halted
+              * on (job, instance) group_left (cluster_id) odradek_node_info
+            ) > 0
+          )
+          and on (cluster_id) odradek_lag_offsets * on (job, instance) group_left (cluster_id) odradek_node_info
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The group offsets of {{ $value }} mirrors are more than 15 minutes old, or were never copied.
+          runbook_url: docs/operating/runbook-alerts.md#the-group-offsets-of-a-mirror-are-stale

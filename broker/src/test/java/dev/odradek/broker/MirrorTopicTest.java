@@ -1,5 +1,6 @@
 package dev.odradek.broker;
 
+import static dev.odradek.broker.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,12 +8,18 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.MirrorNote;
+import dev.odradek.wire.OffsetsCopy;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteRecordsRequest;
+import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.OffsetCommitRequest;
+import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestPartition;
+import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestTopic;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.WriteTxnMarkersRequest;
 import dev.odradek.wire.record.RecordBatchBuilder;
@@ -176,6 +183,43 @@ class MirrorTopicTest {
                     .isEqualTo(ErrorCode.POLICY_VIOLATION.code());
             makeWritable(node, "t");
             assertThat(node.produce("t", 0, 1, null, new byte[1]).baseOffset()).isEqualTo(far + 2);
+        }
+    }
+
+    @Test
+    void exportsWhenTheGroupOffsetsOfAMirrorWereCopied() throws Exception {
+        RunningNode node = new RunningNode(root);
+        ConsoleBrowser browser = ConsoleBrowser.of(node);
+        try (node) {
+            create(node.format().start(), "t", "delete");
+            browser.awaitOpen();
+            String group = MirrorNote.OFFSETS_COPY.groupId();
+            var note =
+                    new OffsetCommitRequestPartition()
+                            .committedOffset(MirrorNote.NO_OFFSET)
+                            .committedMetadata(new OffsetsCopy(42_000, "a:b").toString());
+            var topic = new OffsetCommitRequestTopic().name("t").partitions(List.of(note));
+            var commit = new OffsetCommitRequest().groupId(group).topics(List.of(topic));
+            // Creates the offsets topic.
+            node.call(Apis.FIND_COORDINATOR, 3, new FindCoordinatorRequest().key(group));
+            await(
+                    "the commit",
+                    () ->
+                            node.call(Apis.OFFSET_COMMIT, 8, commit)
+                                            .topics()
+                                            .getFirst()
+                                            .partitions()
+                                            .getFirst()
+                                            .errorCode()
+                                    == 0);
+
+            assertThat(scrape(browser))
+                    .contains("odradek_mirror_offsets_copied_timestamp_seconds{topic=\"t\"} 42\n")
+                    .doesNotContain(group);
+
+            advance(node, "t", MIRROR.closing());
+            makeWritable(node, "t");
+            assertThat(scrape(browser)).doesNotContain("odradek_mirror_offsets_copied");
         }
     }
 

@@ -25,6 +25,7 @@ import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.groups.streams.InitialDelayTimer;
 import dev.odradek.groups.streams.StreamsGroups;
 import dev.odradek.groups.streams.StreamsTopicCreator;
+import dev.odradek.wire.MirrorNote;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.GroupMetadataKey;
@@ -45,6 +46,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -291,6 +293,11 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
 
     private GroupProgress progress(Group group) {
         Map<TopicPartition, CommittedOffset> committed = offsets.of(group.groupId());
+        if (MirrorNote.isNoteGroup(group.groupId())) {
+            var notes = new TreeMap<TopicPartition, String>();
+            committed.forEach((partition, offset) -> notes.put(partition, offset.metadata()));
+            return new GroupProgress(group.groupId(), group.memberCount(), List.of(), notes);
+        }
         var positions = new ArrayList<GroupProgress.Position>(committed.size());
         committed.forEach((partition, offset) ->
                 positions.add(new GroupProgress.Position(partition, offset.offset())));

@@ -163,6 +163,33 @@ class CommittedOffsetsTest {
         assertThat(offsetAfterCopying(9)).isEqualTo(9);
     }
 
+    @Test
+    void aLateCommitOfACopierKeepsAConsumersCommitOfTheSameOffset() {
+        OffsetCommitRequest own = commitRequest("", -1, 8, "own");
+        own.topics().getFirst().partitions().getFirst().committedLeaderEpoch(3);
+        scenario.commit(own, 9);
+        int records = scenario.log().size();
+
+        assertThat(offsetAfterCopying(8)).isEqualTo(8);
+
+        assertThat(scenario.log()).hasSize(records);
+    }
+
+    @Test
+    void aCopiedCommitRestartsTheRetentionOfAGroupThatOnceHadMembers() {
+        scenario.leave(consumer("t"), null);
+        commit("", -1, 5);
+        scenario.advance(RETENTION_MS - 600_000);
+
+        assertThat(offsetAfterCopying(5)).isEqualTo(5);
+
+        GroupScenario next = scenario.failover();
+        next.advance(RETENTION_MS - 600_000);
+        assertThat(next.committedOffset()).isEqualTo(5);
+        next.advance(1_800_000);
+        assertThat(next.committedOffset()).isEqualTo(-1);
+    }
+
     private long offsetAfterCopying(long offset) {
         OffsetCommitRequest request = commitRequest("", -1, offset, "");
         var tags = List.of(PrivateTag.FORWARD_ONLY.field(new byte[0]));

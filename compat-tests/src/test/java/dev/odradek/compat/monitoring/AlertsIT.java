@@ -156,6 +156,7 @@ class AlertsIT {
             cluster.createMirror();
             awaitFiring("OdradekMirrorLagging", "topic='mirrored'");
             awaitFiring("OdradekMirrorCopierMissing", "topic='mirrored'");
+            awaitFiring("OdradekMirrorOffsetsStale", "");
             cluster.haltMirror();
             awaitFiring("OdradekMirrorHalted", "topic='mirrored'");
             cluster.deleteMirror();

@@ -504,6 +504,14 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
+    public void onCopiedCommit(CoordinatorResult result) {
+        if (retentionStart() instanceof RetentionStart.Since) {
+            stateSinceMs = result.nowMs();
+            result.appendWithoutReplay(ClassicRecords.group(this, Map.of()));
+        }
+    }
+
+    @Override
     public ErrorCode checkFetch(ClaimedMember caller) {
         return state == GroupState.DEAD ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE;
     }

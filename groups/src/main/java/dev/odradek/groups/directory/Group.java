@@ -34,6 +34,10 @@ public interface Group {
     /// Called when `memberId` commits offsets, which counts as a heartbeat.
     default void onCommit(String memberId, CoordinatorResult result) {}
 
+    /// Called when a mirror has committed offsets. Their retention must start now, as if the
+    /// consumers that committed them in the source had just left this group.
+    default void onCopiedCommit(CoordinatorResult result) {}
+
     /// @return [ErrorCode#NONE] if the caller, which passed the group-level check, may commit for
     ///   the partition
     default ErrorCode checkCommit(ClaimedMember caller, Uuid topicId, int partition) {

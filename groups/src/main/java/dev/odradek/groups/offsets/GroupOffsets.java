@@ -178,6 +178,9 @@ public final class GroupOffsets {
         group.onCommit(request.memberId(), result);
         result.complete(future, offsetCommit.commit(request, result));
         events.accept(GroupEvent.OFFSET_COMMITTED, result.recordCount());
+        if (result.recordCount() > 0 && OffsetCommit.isCopy(request)) {
+            group.onCopiedCommit(result);
+        }
     }
 
     /// Handles TxnOffsetCommit. The offsets become visible when the transaction commits.

@@ -11,6 +11,7 @@ import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestPartition
 import dev.odradek.wire.message.OffsetCommitResponse;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitResponse;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -156,15 +157,29 @@ final class OffsetCommit {
                 : ErrorCode.NONE;
     }
 
-    /// A commit by a mirror's copier can be overtaken by another copier, a stop or a consumer.
+    /// Whether a mirror has sent this request, which must have a topic.
+    static boolean isCopy(OffsetCommitRequest request) {
+        List<OffsetCommitRequestPartition> partitions = request.topics().getFirst().partitions();
+        return !partitions.isEmpty() && isCopy(partitions.getFirst());
+    }
+
+    private static boolean isCopy(OffsetCommitRequestPartition requested) {
+        return PrivateTag.FORWARD_ONLY.find(requested.unknownTaggedFields()) != null;
+    }
+
+    /// A commit by a mirror's copier can be overtaken by another copier, a stop or a consumer. A
+    /// consumer's commit of the same offset is recognized by its leader epoch.
     private boolean isLateCopy(
             String groupId, String topic, OffsetCommitRequestPartition requested) {
-        if (PrivateTag.FORWARD_ONLY.find(requested.unknownTaggedFields()) == null) {
+        if (!isCopy(requested)) {
             return false;
         }
         CommittedOffset known =
                 offsets.get(groupId, new TopicPartition(topic, requested.partitionIndex()));
-        return known != null && known.offset() > requested.committedOffset();
+        return known != null
+                && (known.offset() == requested.committedOffset()
+                        ? known.leaderEpoch() > requested.committedLeaderEpoch()
+                        : known.offset() > requested.committedOffset());
     }
 
     private boolean isTooLong(@Nullable String metadata) {

@@ -5,6 +5,7 @@ import dev.odradek.broker.metrics.lag.LagSurveys;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.wire.MirrorNote;
 import java.util.function.Supplier;
 
 /// Writes the metrics of topics and of the consumer groups that this broker coordinates.
@@ -35,7 +36,17 @@ public final class ClusterText {
     void write(TextWriter out) {
         new PartitionText(brokerId, image.get(), partitions.all(), out).write();
         var text = new GroupText(lags, out);
-        int unavailableShards = new GroupScan(groups).forEach(text::add);
+        var mirrors = new MirrorText(image.get(), out);
+        int unavailableShards =
+                new GroupScan(groups)
+                        .forEach(group -> {
+                            if (MirrorNote.isNoteGroup(group.groupId())) {
+                                mirrors.add(group);
+                            } else {
+                                text.add(group);
+                            }
+                        });
         text.write(unavailableShards);
+        mirrors.write();
     }
 }
