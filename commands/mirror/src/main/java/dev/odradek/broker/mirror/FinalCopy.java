@@ -6,15 +6,19 @@ import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.Selection;
+import dev.odradek.broker.mirror.cluster.StopWarning;
 import dev.odradek.broker.mirror.copy.CopyProgress;
-import dev.odradek.broker.mirror.groups.Committed;
+import dev.odradek.broker.mirror.groups.FinalOffsets;
 import dev.odradek.broker.mirror.groups.GroupRound;
+import dev.odradek.broker.mirror.groups.OffsetWriter;
 import dev.odradek.broker.mirror.groups.RemoteGroups;
+import dev.odradek.broker.mirror.groups.Waivers;
 import dev.odradek.broker.mirror.topics.StopAttempt;
 import dev.odradek.broker.mirror.topics.TopicFollower;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +27,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/// Copies the last records and offsets for `stop` without `--now`, and checks that the source is
-/// idle.
+/// Copies the last records and offsets for `stop` without `--now`, checks that the source is idle,
+/// and compares the clusters.
 final class FinalCopy {
     /// The time for which the source's end offsets and group offsets must stay unchanged before
     /// [#close] ends the copying, which cannot be undone.
@@ -39,23 +42,29 @@ final class FinalCopy {
     private final RemoteCluster target;
     private final Clock clock;
     private final TopicFollower topics;
-    private final @Nullable Selection groups;
+    private final Selection selection;
+    private final Selection groups;
+    private final FinalOffsets offsets;
     private Map<String, TopicMirror> mirrors = Map.of();
-    private GroupRound last = new GroupRound(Map.of(), Map.of());
+    private GroupRound last = GroupRound.EMPTY;
     private long quietSinceMs;
-    private List<String> trimmed = List.of();
+    private Waivers waivers = Waivers.NONE;
+    private List<TopicPartition> trimmed = List.of();
 
     FinalCopy(
             RemoteCluster source,
             RemoteCluster target,
             Clock clock,
             TopicFollower topics,
-            @Nullable Selection groups) {
+            Selection selection,
+            Selection groups) {
         this.source = source;
         this.target = target;
         this.clock = clock;
         this.topics = topics;
+        this.selection = selection;
         this.groups = groups;
+        this.offsets = new FinalOffsets(source, target, selection, groups);
     }
 
     /// Makes one attempt to bring the mirrors and their group offsets up to date with an idle
@@ -64,24 +73,59 @@ final class FinalCopy {
         return topics.follow()
                 .thenCompose(_ -> {
                     mirrors = new TreeMap<>(topics.mirrors());
+                    requireMatched();
                     mirrors.forEach(this::requireIntact);
                     requireNone(topics.obstacles());
                     return readSource();
                 })
                 .thenAccept(this::requireQuiet)
-                .thenCompose(_ -> last.requireStable(source))
+                .thenCompose(_ -> readWaivers())
+                .thenCompose(_ -> last.except(waivers).requireStable(source))
                 .thenCompose(_ -> requireCopied())
-                .thenCompose(_ -> last.requireStable(target))
-                .thenCompose(_ -> requireSkippedNotShorter())
-                .thenCompose(_ -> compareStarts())
-                .thenCompose(_ -> last.commit(target))
-                .thenAccept(FinalCopy::requireNone)
+                .thenCompose(_ -> last.except(waivers).requireStable(target))
+                .thenCompose(_ -> waivers.requireOtherwiseStable(last, target))
+                .thenCompose(_ -> compareTopics())
+                .thenCompose(_ -> copyAndCompareGroups())
                 .thenApply(_ -> mirrors);
     }
 
+    /// Compares the topics of the idle clusters. This is the last moment at which a difference can
+    /// fail the stop and leave the mirrors copying. One that is acceptable belongs in [#warnings].
+    private CompletableFuture<?> compareTopics() {
+        return requireSkippedNotShorter().thenCompose(_ -> compareStarts());
+    }
+
+    private CompletableFuture<?> copyAndCompareGroups() {
+        return OffsetWriter.copy(target, last)
+                .thenAccept(OffsetWriter.Outcome::requireComplete)
+                .thenCompose(_ ->
+                        offsets.settle(
+                                mirrors.keySet(),
+                                () -> readSource().thenAccept(this::requireQuiet)));
+    }
+
+    /// A failure keeps the known waivers. If it hides one, the stop waits and tries again.
+    private CompletableFuture<?> readWaivers() {
+        return Waivers.read(target).exceptionally(_ -> waivers).thenAccept(read -> waivers = read);
+    }
+
+    private void requireMatched() {
+        var names = new ArrayList<>(target.view().topics().keySet());
+        names.addAll(source.view().topics().keySet());
+        List<String> unmatched = selection.unmatched(names);
+        if (!unmatched.isEmpty()) {
+            throw new MirrorException(
+                    StopWarning.unmatched("topic", unmatched.getFirst()) + ". Correct or remove it",
+                    true);
+        }
+    }
+
     /// Ends copying to the mirrors for good. While they are still read-only, checks that they end
-    /// at the same offsets as the source, and copies the group offsets once more.
-    CompletableFuture<?> close(Map<String, TopicMirror> remaining) {
+    /// at the same offsets as the source, copies and compares the group offsets once more, and
+    /// restarts their retention.
+    ///
+    /// @return the final end offsets of the mirrors
+    CompletableFuture<Map<TopicPartition, Long>> close(Map<String, TopicMirror> remaining) {
         remaining.forEach(this::requireIntact);
         return new StopAttempt(target, remaining)
                 .close()
@@ -90,9 +134,10 @@ final class FinalCopy {
                                 .thenCompose(round -> {
                                     requireSameEnds(round, remaining.keySet(), ends);
                                     last = round;
-                                    return round.commit(target);
-                                }))
-                .thenAccept(FinalCopy::requireNone);
+                                    return copyAndCompareGroups();
+                                })
+                                .thenCompose(_ -> offsets.renew())
+                                .thenApply(_ -> ends));
     }
 
     /// Fails if the source's end offsets or group offsets have changed since [#close] read them.
@@ -117,16 +162,24 @@ final class FinalCopy {
                                 end.getValue() <= last.ends().getOrDefault(end.getKey(), -1L));
     }
 
-    /// Returns warnings about differences between the clusters that do not prevent stopping the
-    /// mirrors: topics that are skipped as already writable, and partitions that start later on the
-    /// target.
-    List<String> warnings() {
-        return Stream.concat(
-                        topics.skipped().stream()
-                                .map(name ->
-                                        Mirror.skipped(name) + ". Its records were not verified"),
-                        trimmed.stream())
-                .toList();
+    /// Returns the differences between the clusters that do not prevent stopping the mirrors.
+    List<StopWarning> warnings() {
+        var warnings = new ArrayList<StopWarning>();
+        for (String name : topics.skipped()) {
+            String text = Mirror.SKIPPED + ". Its records were not verified";
+            warnings.add(StopWarning.topic(name, List.of(), text));
+        }
+        for (TopicPartition partition : trimmed) {
+            warnings.add(
+                    new StopWarning(
+                            StopWarning.Subject.TOPIC,
+                            partition.topic(),
+                            List.of(partition),
+                            partition
+                                    + " starts later on the target: its oldest records remain only on the source"));
+        }
+        warnings.addAll(offsets.warnings());
+        return warnings;
     }
 
     /// Fails if a topic that is skipped because it is already writable on the target is shorter
@@ -137,7 +190,7 @@ final class FinalCopy {
                 .thenAccept(longer -> {
                     if (!longer.isEmpty()) {
                         throw new MirrorException(
-                                "%s is already writable, but lacks records that the source has. Copy them yourself, or exclude the topic from --topics"
+                                "%s is already writable, but lacks records that the source has. Copy them yourself, or exclude the topic with --exclude-topics"
                                         .formatted(longer.getFirst()),
                                 true);
                     }
@@ -146,13 +199,7 @@ final class FinalCopy {
 
     private CompletableFuture<?> compareStarts() {
         return ahead(LogOffset.START, mirrors.keySet(), target, source)
-                .thenAccept(later ->
-                        trimmed =
-                                later.stream()
-                                        .map(partition ->
-                                                partition
-                                                        + " starts later on the target: its oldest records remain only on the source")
-                                        .toList());
+                .thenAccept(later -> trimmed = later);
     }
 
     /// Returns the partitions whose `offset` is higher in cluster `first` than in `second`, which
@@ -192,18 +239,26 @@ final class FinalCopy {
 
     private CompletableFuture<GroupRound> readSource() {
         var reader = new RemoteGroups(source, true);
-        CompletableFuture<Results<String, Map<TopicPartition, Committed>>> offsets =
-                groups == null
-                        ? source.refresh().thenApply(_ -> new Results<>())
-                        : reader.read(groups);
-        return offsets.thenCompose(read ->
+        return reader.readWithShareGroups(groups)
+                .thenCompose(read ->
                         GroupRound.of(
-                                read.orThrow("read the source's offsets of group"),
+                                requireReadable(read),
+                                reader.shareGroups(),
                                 source,
                                 mirrors.keySet()))
                 .thenCompose(round ->
                         reader.haveMembers(round.offsets().keySet())
                                 .thenApply(active -> requireIdle(round, active)));
+    }
+
+    private static <V> Map<String, V> requireReadable(Results<String, V> groups) {
+        try {
+            return groups.orThrow("read the source's offsets of group");
+        } catch (MirrorException e) {
+            throw new MirrorException(
+                    e.getMessage() + ". Correct that, or exclude the group with --exclude-groups",
+                    !MirrorException.isRetriable(e));
+        }
     }
 
     private GroupRound requireIdle(GroupRound round, Results<String, Boolean> active) {
@@ -217,7 +272,7 @@ final class FinalCopy {
                 throw new MirrorException(
                         "Group "
                                 + group.getKey()
-                                + " has members on the source. Stop its consumers");
+                                + " has members on the source. Stop its consumers, or exclude it with --exclude-groups");
             }
         }
         return round;
@@ -243,7 +298,7 @@ final class FinalCopy {
                                 changed(round.offsets(), last.offsets())
                                         .map(key -> "An offset of group " + key))
                         .findFirst()
-                        .orElseThrow()
+                        .orElse("The type of a group")
                 + " has moved on the source";
     }
 

@@ -37,6 +37,10 @@ public final class Mirror implements AutoCloseable {
     /// hinder before it is logged. Most problems last for only one or two.
     private static final int ROUNDS_UNTIL_WARNING = 3;
 
+    /// Completes "Topic NAME" for a selected topic that is an ordinary topic on the target.
+    static final String SKIPPED =
+            "is skipped: on the target it was stopped earlier, or never was a mirror";
+
     /// @param groups null to copy no offsets
     /// @param bytesPerSecond 0 for no limit
     /// @param intervalMs the pause between two rounds of copying topic metadata, and between two
@@ -90,6 +94,13 @@ public final class Mirror implements AutoCloseable {
         return topics.mirrors();
     }
 
+    /// Returns the age of the copied group offsets, or -1 if this mirror copies none.
+    ///
+    /// @see GroupFollower#ageMs
+    public long offsetsAgeMs() {
+        return groups == null ? -1 : groups.ageMs();
+    }
+
     /// Returns the problems of the latest attempts to copy topics and group offsets.
     public List<String> obstacles() {
         return obstacles.values().stream().flatMap(each -> each.keySet().stream()).toList();
@@ -97,14 +108,9 @@ public final class Mirror implements AutoCloseable {
 
     private List<String> topicObstacles() {
         return Stream.concat(
-                        topics.obstacles().stream(), topics.skipped().stream().map(Mirror::skipped))
+                        topics.obstacles().stream(),
+                        topics.skipped().stream().map(name -> "Topic " + name + " " + SKIPPED))
                 .toList();
-    }
-
-    static String skipped(String topic) {
-        return "Topic "
-                + topic
-                + " is skipped: on the target it was stopped earlier, or never was a mirror";
     }
 
     private long topicPauseMs() {

@@ -8,23 +8,30 @@ import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Retry;
 import dev.odradek.broker.mirror.cluster.Selection;
+import dev.odradek.broker.mirror.cluster.StopWarning;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
+import dev.odradek.broker.mirror.groups.GroupRound;
+import dev.odradek.broker.mirror.groups.OffsetWriter;
+import dev.odradek.broker.mirror.groups.OffsetsAge;
+import dev.odradek.broker.mirror.groups.RemoteGroups;
+import dev.odradek.broker.mirror.groups.StopPoints;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
 import dev.odradek.broker.mirror.topics.StopAttempt;
 import dev.odradek.broker.mirror.topics.TopicFollower;
 import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.CopyWrite;
+import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Stops mirrors: ends their copying, and makes them ordinary writable topics. An interrupted stop
 /// is finished by running another, and copier processes may keep running meanwhile. Use an instance
@@ -32,7 +39,13 @@ import org.jspecify.annotations.Nullable;
 public final class MirrorStop {
 
     /// @param topics the topics that were mirrors, and are now writable
-    public record Result(List<String> topics, List<String> warnings) {}
+    /// @param warnings everything that the stop has left behind, or could not check
+    /// @param offsetsAges empty after a planned stop, which copies the latest offsets
+    public record Result(
+            List<String> topics, List<StopWarning> warnings, List<OffsetsAge> offsetsAges) {}
+
+    /// How long a step is retried whose failure only causes a warning.
+    private static final long OPTIONAL_TIMEOUT_MS = 5_000;
 
     private static final String STILL_READ_ONLY =
             "Some mirrors are still read-only, so repeat the stop";
@@ -44,7 +57,9 @@ public final class MirrorStop {
     private final Consumer<UnfinishedTransaction> onAbort;
     private final Map<String, TopicMirror> chosen = new TreeMap<>();
     private final Set<UnfinishedTransaction> aborted = new HashSet<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final List<StopWarning> warnings = new ArrayList<>();
+    private final Map<TopicPartition, Long> finalEnds = new TreeMap<>();
+    private List<OffsetsAge> offsetsAges = List.of();
 
     /// @param timeoutMs how long each step is retried
     /// @param onWaiting receives the reasons for waiting
@@ -65,8 +80,11 @@ public final class MirrorStop {
         this.onAbort = onAbort;
     }
 
-    /// Stops the mirrors with the records that they have now, without contacting the source.
-    public CompletableFuture<Result> now() {
+    /// Stops the mirrors with the records and offsets that they have now, without contacting the
+    /// source. Nothing that concerns groups can delay or fail that.
+    ///
+    /// @param groups the groups whose offsets' retention is restarted
+    public CompletableFuture<Result> now(Selection groups) {
         return step(
                         "No mirror was stopped",
                         () -> MirroredTopics.read(target, selection).thenAccept(this::choose))
@@ -74,22 +92,99 @@ public final class MirrorStop {
                 // just read. Only retries read them again.
                 .thenCompose(_ -> attempt(chosen).exceptionallyCompose(_ -> makeWritable()))
                 .thenCompose(_ -> awaitWritable())
+                .thenRun(this::warnOfTopics)
+                .thenCompose(_ ->
+                        CompletableFuture.allOf(
+                                recordStopPoints(),
+                                optionally(
+                                        "The age of the group offsets is unknown",
+                                        this::readOffsetsAges),
+                                optionally(
+                                        "Group offsets may expire early, because their retention was not restarted",
+                                        () -> renewOffsets(groups))))
                 .thenApply(_ -> result());
+    }
+
+    private void warnOfTopics() {
+        for (String expression : selection.unmatched(target.view().topics().keySet())) {
+            warnings.add(StopWarning.unmatched("topic", expression));
+        }
+        warnOfExclusions(target.view());
+        chosen.forEach((name, mirror) -> {
+            if (!mirror.haltReason().isEmpty()) {
+                warnings.add(
+                        StopWarning.topic(name, List.of(), "had halted: " + mirror.haltReason()));
+            }
+        });
+    }
+
+    private void warnOfExclusions(RemoteMetadata view) {
+        var included = new Selection(selection.included(), List.of());
+        for (String name : MirroredTopics.select(view, included)) {
+            if (selection.excludes(name)) {
+                String text = "is excluded, so it was neither compared nor stopped";
+                warnings.add(StopWarning.topic(name, List.of(), text));
+            }
+        }
+    }
+
+    /// Includes the topics that an earlier stop has made writable, because it may have been
+    /// interrupted before it reported them.
+    private CompletableFuture<?> readOffsetsAges() {
+        return OffsetsAge.read(target)
+                .thenAccept(copies -> {
+                    var topics = new TreeSet<>(chosen.keySet());
+                    copies.keySet().stream().filter(selection).forEach(topics::add);
+                    offsetsAges = OffsetsAge.of(topics, copies);
+                });
+    }
+
+    private CompletableFuture<?> renewOffsets(Selection groups) {
+        var reader = new RemoteGroups(target);
+        return reader.read(groups)
+                .thenCompose(read -> {
+                    Set<String> topics =
+                            Set.copyOf(MirroredTopics.select(target.view(), selection));
+                    var offsets =
+                            GroupRound.only(read.values(), each -> topics.contains(each.topic()));
+                    return OffsetWriter.renew(target, offsets)
+                            .thenAccept(outcome -> {
+                                outcome.requireComplete();
+                                read.orThrow("read the target's offsets of group");
+                            });
+                })
+                .thenRun(() ->
+                        RemoteGroups.unmatched(groups, reader.protocolTypes().keySet())
+                                .forEach(each ->
+                                        warnings.add(StopWarning.unmatched("group", each))));
+    }
+
+    private CompletableFuture<?> recordStopPoints() {
+        return optionally(
+                "A later stop cannot copy the offsets of groups that read on in the source",
+                () -> StopPoints.record(target, chosen, finalEnds));
     }
 
     /// Copies what is missing, and stops the mirrors once they equal an idle source.
     ///
-    /// @param groups null to copy no offsets
-    public CompletableFuture<Result> planned(RemoteCluster source, @Nullable Selection groups) {
+    /// @param groups the groups whose offsets are copied. All others are only compared
+    public CompletableFuture<Result> planned(RemoteCluster source, Selection groups) {
         var topics = new TopicFollower(source, target, clock, selection, 0, null);
-        var copy = new FinalCopy(source, target, clock, topics, groups);
+        var copy = new FinalCopy(source, target, clock, topics, selection, groups);
         return step("No mirror was stopped", () -> copy.catchUp().thenAccept(this::choose))
                 .whenComplete((_, _) -> topics.close())
-                .thenRun(() -> warnings.addAll(copy.warnings()))
                 .thenCompose(_ ->
                         step(
                                 "The mirrors are still read-only, and may no longer be copied",
-                                () -> remaining().thenCompose(copy::close)))
+                                () ->
+                                        remaining()
+                                                .thenCompose(copy::close)
+                                                .thenAccept(finalEnds::putAll)))
+                .thenRun(() -> {
+                    warnOfExclusions(source.view());
+                    warnings.addAll(copy.warnings());
+                })
+                .thenCompose(_ -> recordStopPoints())
                 .thenCompose(_ -> makeWritable())
                 .thenCompose(_ -> awaitWritable())
                 .thenCompose(_ ->
@@ -130,7 +225,11 @@ public final class MirrorStop {
     }
 
     private CompletableFuture<Boolean> attempt(Map<String, TopicMirror> mirrors) {
-        return new StopAttempt(target, mirrors).finish(this::reportOnce).thenApply(_ -> true);
+        var attempt = new StopAttempt(target, mirrors);
+        // Keep the first ends, because later ones include the markers of aborted transactions.
+        return attempt.finish(this::reportOnce)
+                .whenComplete((_, _) -> attempt.ends().forEach(finalEnds::putIfAbsent))
+                .thenApply(_ -> true);
     }
 
     private void reportOnce(UnfinishedTransaction open) {
@@ -160,7 +259,20 @@ public final class MirrorStop {
                 });
     }
 
+    /// Runs a step that the stop can do without, with brief retries.
+    ///
+    /// @param consequence the start of the warning if the step fails
+    private CompletableFuture<?> optionally(
+            String consequence, Supplier<CompletableFuture<?>> attempt) {
+        return new Retry(target.loop(), clock, OPTIONAL_TIMEOUT_MS, _ -> {})
+                .run(() -> attempt.get().thenApply(_ -> true))
+                .exceptionally(failure ->
+                        warnings.add(
+                                StopWarning.general(
+                                        consequence + ". " + MirrorException.reason(failure))));
+    }
+
     private Result result() {
-        return new Result(List.copyOf(chosen.keySet()), List.copyOf(warnings));
+        return new Result(List.copyOf(chosen.keySet()), List.copyOf(warnings), offsetsAges);
     }
 }

@@ -3,10 +3,12 @@ package dev.odradek.broker.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.message.DescribeProducersRequest;
+import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.WriteTxnMarkersRequest;
@@ -158,6 +160,63 @@ class MirrorStopTest extends TwoClusters {
     }
 
     @Test
+    void aPlannedStopRejectsAnItemOfTopicsThatMatchesNothing() {
+        run();
+        assertThatThrownBy(() -> stopAsPlanned(Selection.of("orders,bils"), ALL))
+                .hasMessageContainingAll("No mirror was stopped", "'bils' in --topics matches no");
+        assertThat(state("orders").stage()).isEqualTo(Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopNamesExcludedTopics() {
+        run().close();
+        source.create("bills", 1);
+        assertThat(messages(stopAsPlanned(allExcept("bills"), ALL)))
+                .containsExactly("Topic bills is excluded, so it was neither compared nor stopped");
+    }
+
+    @Test
+    void aPlannedStopAbortsAHangingTransactionOnlyOnceItIsWaived() {
+        run();
+        orders.openFrom = 3;
+        target.topic("orders").openFrom = 3;
+        assertFails("run 'odradek-mirror.sh unblock-groups --topics orders'. Risk", Stage.COPYING);
+        unblock();
+        target.topic("orders").alsoOpenFrom = 7;
+        assertFails("only up to offset 7", Stage.COPYING);
+        target.topic("orders").alsoOpenFrom = -1;
+        assertThat(stopAsPlanned().topics()).containsExactly("orders");
+        assertThat(aborted).extracting(UnfinishedTransaction::firstOffset).containsExactly(3L);
+    }
+
+    @Test
+    void anImmediateStopNamesWhatMatchesNothingAndWhatHadHalted() {
+        run();
+        source.create("orders", 50);
+        settle();
+        var result = await(stop(Selection.of("orders,bils")).now(Selection.of("shop")));
+        assertThat(result.topics()).containsExactly("orders");
+        assertThat(messages(result))
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("'bils' in --topics"),
+                        line -> assertThat(line).startsWith("Topic orders had halted"),
+                        line -> assertThat(line).startsWith("'shop' in --groups"));
+    }
+
+    @Test
+    void anImmediateStopSucceedsWithoutCoordinators() {
+        source.group("g").put("orders", consumed(4));
+        run().close();
+        target.accepts = request -> !(request instanceof FindCoordinatorRequest);
+        var result = stopNow();
+        assertThat(result.topics()).containsExactly("orders");
+        assertThat(messages(result))
+                .anyMatch(line -> line.startsWith("The age of the group offsets is unknown"))
+                .anyMatch(line -> line.startsWith("Group offsets may expire early"))
+                .anyMatch(line -> line.startsWith("A later stop cannot copy"));
+    }
+
+    @Test
     void anImmediateStopListsWhatItAborted() {
         run();
         source.accepts = _ -> false;
@@ -186,7 +245,7 @@ class MirrorStopTest extends TwoClusters {
         settle();
         target.requests.clear();
         assertThat(stopNow().topics()).hasSize(1_001);
-        assertThat(target.requests).hasSizeLessThan(17);
+        assertThat(target.requests).hasSizeLessThan(25);
     }
 
     @Test
@@ -230,7 +289,7 @@ class MirrorStopTest extends TwoClusters {
         run().close();
         target.accepts = request -> !(request instanceof ProduceRequest);
         loop.schedule(30, () -> target.accepts = _ -> true);
-        var stopped = stop().now();
+        var stopped = stop().now(ALL);
         loop.runFor(100);
         assertThat(stopped).isCompleted();
     }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.mirror.cluster.ModelCluster;
 import dev.odradek.broker.mirror.cluster.Selection;
+import dev.odradek.broker.mirror.cluster.StopWarning;
 import dev.odradek.broker.mirror.cluster.VirtualLoop;
 import dev.odradek.broker.mirror.groups.Committed;
+import dev.odradek.broker.mirror.groups.Holdups;
+import dev.odradek.broker.mirror.groups.Waivers;
 import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.metadata.TopicMirror;
 import java.util.ArrayList;
@@ -48,11 +51,31 @@ class TwoClusters {
     }
 
     MirrorStop.Result stopNow() {
-        return await(stop().now());
+        return await(stop().now(ALL));
     }
 
     MirrorStop.Result stopAsPlanned() {
         return await(stop().planned(source.connect(), ALL));
+    }
+
+    MirrorStop.Result stopAsPlanned(Selection topics, Selection groups) {
+        return await(stop(topics).planned(source.connect(), groups));
+    }
+
+    /// Runs `unblock-groups` for all topics.
+    Holdups unblock() {
+        return await(
+                source.connect()
+                        .refresh()
+                        .thenCompose(view -> Waivers.grant(view, target.connect(), ALL)));
+    }
+
+    static Selection allExcept(String names) {
+        return new Selection(ALL.included(), Selection.of(names).included());
+    }
+
+    static List<String> messages(MirrorStop.Result result) {
+        return result.warnings().stream().map(StopWarning::message).toList();
     }
 
     /// An offset as a consumer commits it.
@@ -65,7 +88,11 @@ class TwoClusters {
     }
 
     MirrorStop stop() {
-        return new MirrorStop(target.connect(), loop, ALL, 8_000, _ -> {}, aborted::add);
+        return stop(ALL);
+    }
+
+    MirrorStop stop(Selection topics) {
+        return new MirrorStop(target.connect(), loop, topics, 8_000, _ -> {}, aborted::add);
     }
 
     <T> T await(CompletableFuture<T> result) {

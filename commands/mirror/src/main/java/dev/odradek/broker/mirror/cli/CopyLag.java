@@ -24,6 +24,10 @@ record CopyLag(@Nullable Long records, @Nullable Long seconds) {
     static final CopyLag NONE = new CopyLag(0L, 0L);
     static final CopyLag UNKNOWN = new CopyLag(null, null);
 
+    boolean isBehind() {
+        return records != null && records > 0;
+    }
+
     CopyLag plus(CopyLag other) {
         return new CopyLag(
                 records == null || other.records == null ? null : records + other.records,

@@ -8,7 +8,7 @@ import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.broker.mirror.cluster.Selection;
-import dev.odradek.broker.mirror.groups.RemoteGroups;
+import dev.odradek.broker.mirror.cluster.StopWarning;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.TopicPartition;
@@ -23,8 +23,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/// Shows the stage and lag of the mirrors. It queries only the two clusters, so no copier has to be
-/// running.
+/// Shows the stage and lag of the mirrors, and the age of their group offsets. It queries only the
+/// two clusters, so no copier has to be running.
 final class DescribeCommand {
     /// The number of concurrent fetches that measure the lag in seconds. Each partition needs its
     /// own fetch, because only the first partition is sure to get a batch, and each response holds
@@ -46,32 +46,37 @@ final class DescribeCommand {
         this.output = output;
     }
 
-    /// Prints the mirrors. Returns false if a mirror's copying has failed permanently or its lag is
-    /// unknown.
     boolean run(Selection topics, Selection groups) {
+        return run(topics, groups, OffsetsReport.DEFAULT_AGE_MAX_MS);
+    }
+
+    /// Prints the mirrors. Returns false if a mirror has halted or is blocked, if its lag is
+    /// unknown, or if a group is behind and the copied offsets are older than `offsetsAgeMaxMs`.
+    boolean run(Selection topics, Selection groups, long offsetsAgeMaxMs) {
         RemoteMetadata to = target.connect();
         var mirrors = target.call(remote -> MirroredTopics.read(remote, topics));
         if (mirrors.isEmpty()) {
             output.print("empty", "The target has no mirror that matches " + topics);
             return true;
         }
-        List<Integer> unable = target.brokersWithoutMirrors();
-        for (TopicPartition partition : to.partitions(mirrors.keySet())) {
-            int leader = to.leader(partition).id();
-            if (unable.contains(leader)) {
-                obstacles.add(
-                        "Partition ",
-                        partition,
-                        " waits for another leader, because broker " + leader + " cannot mirror");
-            }
-        }
+        topics.unmatched(to.topics().keySet())
+                .forEach(each -> output.warning(StopWarning.unmatched("topic", each).message()));
+        var blocked = new BlockedPartitions(source, target, obstacles);
+        var offsets = new OffsetsReport(source, target, clock, obstacles, output);
+        blocked.checkLeaders(mirrors.keySet());
+        boolean isHealthy;
         try {
             measure(comparablePartitions(mirrors, source.connect()));
-            compareGroups(groups);
+            isHealthy = blocked.check(mirrors, sourceEnds, lags, clock.wallMs());
+            isHealthy &= offsets.check(topics, groups, mirrors, sourceEnds, offsetsAgeMaxMs);
         } catch (MirrorException | CompletionException e) {
+            isHealthy = false;
             obstacles.add(MirrorException.reason(e));
         }
-        return print(mirrors);
+        isHealthy &= print(mirrors);
+        offsets.print();
+        obstacles.print("obstacle", output);
+        return isHealthy;
     }
 
     private List<TopicPartition> comparablePartitions(
@@ -94,7 +99,10 @@ final class DescribeCommand {
                 names.add(name);
             }
         });
-        return from.partitions(names);
+        // Include the partitions that only one cluster has, whose lag is unknown.
+        var partitions = new TreeSet<>(from.partitions(names));
+        partitions.addAll(target.remote().view().partitions(names));
+        return List.copyOf(partitions);
     }
 
     private void measure(List<TopicPartition> partitions) {
@@ -144,44 +152,6 @@ final class DescribeCommand {
         return results.values();
     }
 
-    private void compareGroups(Selection groups) {
-        var copies =
-                target.call(remote -> new RemoteGroups(remote).read(groups))
-                        .orThrow("read the target's group");
-        var originals =
-                source.call(remote -> new RemoteGroups(remote).read(groups))
-                        .orThrow("read the source's group");
-        var ahead = new TreeSet<String>();
-        var behind = new TreeSet<String>();
-        originals.forEach((group, offsets) ->
-                offsets.forEach((partition, original) -> {
-                    var copy = copies.getOrDefault(group, Map.of()).get(partition);
-                    long offset = copy == null ? -1 : copy.offset();
-                    if (lags.containsKey(partition) && offset != original.offset()) {
-                        (offset > original.offset() ? ahead : behind).add(group);
-                    }
-                }));
-        ahead.forEach(group ->
-                obstacles.add("Group ", group, " is ahead in the target, and is never moved back"));
-        if (!behind.isEmpty()) {
-            String reason = " is behind in the target, and waits for " + slowestPartition();
-            behind.forEach(group -> obstacles.add("Group ", group, reason));
-        }
-    }
-
-    /// Names the partition whose last stable offset is furthest from the source's end.
-    private String slowestPartition() {
-        var gaps = new TreeMap<>(sourceEnds);
-        var stable =
-                target.call(remote -> LogOffset.LAST_STABLE.read(remote, gaps.keySet())).values();
-        gaps.replaceAll((partition, end) -> end - stable.getOrDefault(partition, 0L));
-        return gaps.entrySet().stream()
-                .filter(gap -> gap.getValue() > 0)
-                .max(Map.Entry.comparingByValue())
-                .map(gap -> "the records or open transactions of " + gap.getKey())
-                .orElse("the copier, which skips groups with members in the target");
-    }
-
     private boolean print(Map<String, TopicMirror> mirrors) {
         var byTopic = new HashMap<String, CopyLag>();
         lags.forEach((partition, lag) -> byTopic.merge(partition.topic(), lag, CopyLag::plus));
@@ -214,7 +184,6 @@ final class DescribeCommand {
                                     .field("lagSeconds", lag.seconds())
                                     .field("haltReason", mirror.haltReason()));
         }
-        obstacles.print("obstacle", output);
         return isHealthy;
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,8 @@ final class MetricsPage implements HttpPages {
     private final WorkerPool workers;
 
     /// @param progress returns the copier's progress; called on the threads of `workers`
-    MetricsPage(Supplier<Progress> progress, WorkerPool workers) {
+    /// @param offsetsAgeMs returns the age of the copied group offsets; called like `progress`
+    MetricsPage(Supplier<Progress> progress, LongSupplier offsetsAgeMs, WorkerPool workers) {
         this.progress = progress;
         this.workers = workers;
         metrics.add(
@@ -33,6 +35,7 @@ final class MetricsPage implements HttpPages {
                 new Metric.Group(
                         Map.<String, Supplier<?>>of(
                                 "copied-bytes-total", () -> progress.get().copiedBytes())));
+        metrics.gauge(PREFIX + "OffsetsAgeMs", offsetsAgeMs::getAsLong);
         addByTopic("LagRecords", Progress::lag);
         addByTopic(
                 "BlockedPartitions",

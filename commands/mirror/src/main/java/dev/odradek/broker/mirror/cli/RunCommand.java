@@ -43,7 +43,11 @@ final class RunCommand {
     }
 
     void serveMetrics(HttpHost host, HostPort address) {
-        var page = new MetricsPage(this::progress, environment.tasks().pool("metrics", 2));
+        var page =
+                new MetricsPage(
+                        this::progress,
+                        () -> onLoop(mirror::offsetsAgeMs),
+                        environment.tasks().pool("metrics", 2));
         try {
             host.serveHttp(HttpBinding.address(address.host(), address.port()), null, page);
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package dev.odradek.broker.mirror.cli;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.mirror.MirrorStop;
 import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.StopWarning;
 import dev.odradek.broker.mirror.topics.MirroredTopics;
 import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +31,15 @@ record StopCommand(@Nullable BlockingCluster source, BlockingCluster target, Out
         MirrorStop.Result result =
                 target.call(_ ->
                         source == null
-                                ? stop.now()
+                                ? stop.now(options.groups())
                                 : stop.planned(source.remote(), options.groups()));
-        result.warnings().forEach(output::warning);
+        result.warnings().forEach(this::printWarning);
+        if (source == null && !result.topics().isEmpty()) {
+            output.print(
+                    "note",
+                    "The source was not compared. Its latest records and offsets may be missing, and share groups were not copied");
+        }
+        result.offsetsAges().forEach(age -> OffsetsAgeLine.print(age, clock.wallMs(), output));
         for (String topic : result.topics()) {
             output.print(
                     "stopped",
@@ -43,6 +50,20 @@ record StopCommand(@Nullable BlockingCluster source, BlockingCluster target, Out
             output.warning("The target has no mirror that matches " + options.topics());
         }
         return true;
+    }
+
+    private void printWarning(StopWarning warning) {
+        output.print(
+                Output.WARNING,
+                warning.message(),
+                json ->
+                        json.field("subject", warning.subject().toString())
+                                .field("name", warning.name())
+                                .field(
+                                        "partitions",
+                                        warning.partitions().stream()
+                                                .map(String::valueOf)
+                                                .toList()));
     }
 
     private void printAborted(UnfinishedTransaction each) {

@@ -26,11 +26,19 @@ import org.jspecify.annotations.Nullable;
 /// until the mirrors have reached its end offsets, and is then committed, so that group offsets
 /// advance even if the mirrors always lag.
 public final class GroupFollower {
+    /// The period at which the [OffsetsAge] is recorded grows with the topics, because each needs a
+    /// record.
+    private static final long RECORD_PERIOD_MS_PER_TOPIC = 20;
+
+    private static final long RECORD_PERIOD_MIN_MS = 10_000;
+    private static final long RECORD_PERIOD_MAX_MS = 60_000;
+
     private final RemoteCluster source;
     private final RemoteCluster target;
     private final Clock clock;
     private final Selection selection;
     private final TopicFollower topics;
+    private final OffsetRenewal renewal;
     private final List<String> unreadable = new ArrayList<>();
 
     /// The producer ID shift of each mirror for which the pending snapshot of group offsets was
@@ -40,7 +48,19 @@ public final class GroupFollower {
 
     private @Nullable GroupRound pending;
     private List<String> leftOut = List.of();
+    private Waivers waivers = Waivers.NONE;
+    private boolean isWaiting;
+
+    // The wall times before and after the pending snapshot was read.
+    private long beganMs;
     private long readMs;
+
+    /// The time before the latest snapshot was read that every group has received.
+    private long completeMs;
+
+    // The mirrors whose offsets' age was last recorded, and the monotonic time of that.
+    private Map<String, Long> recordedShifts = Map.of();
+    private long recordedMs;
 
     public GroupFollower(
             RemoteCluster source,
@@ -53,6 +73,14 @@ public final class GroupFollower {
         this.clock = clock;
         this.selection = selection;
         this.topics = topics;
+        this.renewal = new OffsetRenewal(target, clock);
+        this.completeMs = clock.wallMs();
+    }
+
+    /// Returns the age of the latest snapshot that was copied for all groups. Before the first, it
+    /// returns the age of this instance.
+    public long ageMs() {
+        return Math.max(0, clock.wallMs() - completeMs);
     }
 
     /// Commits the pending snapshot of group offsets if the mirrors have reached it, or reads a new
@@ -61,54 +89,84 @@ public final class GroupFollower {
     /// @return a line for each group that the latest commit left out, and the reason why the next
     ///   commit has to wait
     public CompletableFuture<List<String>> follow() {
-        CompletableFuture<GroupRound> round =
-                pending != null && hasSameMirrors() && !isTruncated(pending)
-                        ? completedFuture(pending)
-                        : begin();
-        return round.thenCompose(this::finish)
-                .exceptionally(failure -> {
+        return readWaivers()
+                .thenCompose(_ ->
+                        pending != null && hasSameMirrors() && !isTruncated(pending)
+                                ? completedFuture(pending)
+                                : begin())
+                .thenCompose(this::finish)
+                .handle((_, failure) -> {
+                    isWaiting = failure != null;
+                    if (failure == null) {
+                        return leftOut;
+                    }
                     String reason = "Group offsets are waiting: " + MirrorException.reason(failure);
-                    return Stream.concat(Stream.of(reason), leftOut.stream()).toList();
-                });
+                    return concat(List.of(reason), leftOut);
+                })
+                .thenCompose(lines ->
+                        renewal.renewIfDue(topics.mirrors().keySet(), waivers)
+                                .thenApply(problems -> concat(lines, problems)));
+    }
+
+    /// Updates the waivers if they can matter. A failure keeps the known ones.
+    private CompletableFuture<?> readWaivers() {
+        if (topics.mirrors().isEmpty()) {
+            waivers = Waivers.NONE;
+        } else if (isWaiting || !waivers.isEmpty()) {
+            return Waivers.read(target)
+                    .exceptionally(_ -> waivers)
+                    .thenAccept(read -> waivers = read);
+        }
+        return completedFuture(true);
     }
 
     private CompletableFuture<GroupRound> begin() {
         pending = null;
-
+        beganMs = clock.wallMs();
         return new RemoteGroups(source)
                 .read(selection)
                 .thenCompose(read -> {
+                    renewal.onSourceRead(read.values());
                     unreadable.clear();
                     read.errors()
                             .forEach((group, error) ->
                                     unreadable.add(
-                                            "Group "
-                                                    + group
-                                                    + ": Cannot read its offsets on the source: "
-                                                    + error));
+                                            "Group %s: Cannot read its offsets on the source: %s. Correct that, or exclude it with --exclude-groups"
+                                                    .formatted(group, error)));
                     // Refresh the metadata after reading the offsets. The groups may have written
                     // their output to a topic or partition that was created just before they
                     // committed.
                     return source.refresh()
-                            .thenCompose(_ -> GroupRound.of(read.values(), source, roundTopics()));
+                            .thenCompose(_ ->
+                                    GroupRound.of(read.values(), Set.of(), source, roundTopics()));
                 });
     }
 
     private Set<String> roundTopics() {
         shifts = new TreeMap<>();
+        Map<String, Stage> uncopied = Holdups.uncopied(source.view(), topics.mirrors());
+        uncopied.forEach((name, stage) -> {
+            if (!waivers.covers(name, stage)) {
+                throw new MirrorException(
+                        "Topic %s %s. %s"
+                                .formatted(
+                                        name,
+                                        Holdups.condition(stage),
+                                        Waivers.adviceForTopic(name)));
+            }
+        });
         for (String name : topics.expected()) {
             TopicMirror mirror = topics.mirrors().get(name);
-            if (mirror == null || mirror.stage() != Stage.COPYING) {
-                throw new MirrorException(
-                        "Topic "
-                                + name
-                                + " is "
-                                + (mirror == null ? "not mirrored yet" : mirror.stage()));
+            if (mirror == null) {
+                throw new MirrorException("Topic " + name + " is not mirrored yet");
             }
-            shifts.put(name, mirror.producerShift());
+            if (!uncopied.containsKey(name)) {
+                shifts.put(name, mirror.producerShift());
+            }
         }
         for (TopicPartition copied : topics.copier().progress().keySet()) {
-            if (copied.partition() >= source.view().partitionCount(copied.topic())) {
+            if (!uncopied.containsKey(copied.topic())
+                    && copied.partition() >= source.view().partitionCount(copied.topic())) {
                 throw new MirrorException("The source does not report " + copied);
             }
         }
@@ -131,32 +189,38 @@ public final class GroupFollower {
                     TopicMirror mirror = topics.mirrors().get(shift.getKey());
                     return mirror != null
                             && mirror.stage() == Stage.COPYING
-                            && mirror.producerShift() == shift.getValue();
+                            && mirror.producerShift() == shift.getValue()
+                            && source.view().topics().containsKey(shift.getKey());
                 });
     }
 
-    private CompletableFuture<List<String>> finish(GroupRound round) {
+    private CompletableFuture<?> finish(GroupRound round) {
         if (pending == null) {
             pending = round;
             readMs = clock.wallMs();
             // Do not commit the new snapshot of group offsets yet: the copier must first catch up
             // with the source as of this time.
-            return completedFuture(leftOut);
+            return completedFuture(true);
         }
         // Check that the mirrors are still copying after reading their last stable offsets, because
         // the `stop` command also advances those, by aborting open transactions.
-        return round.requireStable(target)
+        return round.except(waivers)
+                .requireStable(target)
+                .thenCompose(_ -> waivers.requireOtherwiseStable(round, target))
                 .thenCompose(
                         _ -> MirroredTopics.probe(target, round.ends().keySet(), ErrorCode.NONE))
                 .thenCompose(copying -> {
                     copying.orThrow("copy to");
                     requireVerified(round);
                     pending = null;
-                    return round.commit(target);
+                    return OffsetWriter.copy(target, round);
                 })
-                .thenApply(problems -> {
-                    leftOut = Stream.concat(unreadable.stream(), problems.stream()).toList();
-                    return leftOut;
+                .thenCompose(outcome -> {
+                    boolean isComplete = unreadable.isEmpty() && outcome.failed().isEmpty();
+                    return (isComplete ? onComplete() : completedFuture(List.<String>of()))
+                            .thenAccept(problems ->
+                                    leftOut =
+                                            concat(concat(unreadable, outcome.lines()), problems));
                 });
     }
 
@@ -168,8 +232,39 @@ public final class GroupFollower {
         for (TopicPartition partition : round.ends().keySet()) {
             CopyProgress copy = progress.get(partition);
             if (copy == null || copy.caughtUpMs() < readMs) {
-                throw new MirrorException(partition + " has not caught up with the source");
+                String cause =
+                        copy == null || copy.obstacle() == null ? "" : ": " + copy.obstacle();
+                throw new MirrorException(partition + " has not caught up with the source" + cause);
             }
         }
+    }
+
+    /// Records the age of the offsets on the target, if that is due. Returns why that has failed.
+    private CompletableFuture<List<String>> onComplete() {
+        completeMs = beganMs;
+        long nowMs = clock.monotonicMs();
+        long periodMs =
+                Math.clamp(
+                        shifts.size() * RECORD_PERIOD_MS_PER_TOPIC,
+                        RECORD_PERIOD_MIN_MS,
+                        RECORD_PERIOD_MAX_MS);
+        if (shifts.equals(recordedShifts) && nowMs - recordedMs < periodMs) {
+            return completedFuture(List.of());
+        }
+        return OffsetsAge.record(target, shifts.keySet(), selection, completeMs)
+                .handle((_, failure) -> {
+                    if (failure != null) {
+                        return List.of(
+                                "The age of the group offsets is not recorded. "
+                                        + MirrorException.reason(failure));
+                    }
+                    recordedShifts = shifts;
+                    recordedMs = nowMs;
+                    return List.of();
+                });
+    }
+
+    private static List<String> concat(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 }

@@ -12,6 +12,7 @@ import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.MirrorNote;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeGroupsRequest;
@@ -22,17 +23,26 @@ import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import dev.odradek.wire.message.OffsetFetchResponse;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Reads the committed offsets of the groups of one cluster. It caches their coordinators, so use a
 /// new instance each time that group offsets are copied.
 public final class RemoteGroups {
     static final int GROUPS_PER_REQUEST = 200;
+
+    /// The protocol type of share groups.
+    static final String SHARE = "share";
+
     private static final int REQUIRE_STABLE_SINCE = 7;
     private static final int BATCHED_SINCE = 8;
 
@@ -40,6 +50,7 @@ public final class RemoteGroups {
     private final boolean requireStable;
     private final Map<String, PeerAddress> coordinators = new TreeMap<>();
     private final Map<String, String> states = new HashMap<>();
+    private final Map<String, String> protocolTypes = new TreeMap<>();
     private final Results<String, Map<TopicPartition, Committed>> offsets = new Results<>();
 
     public RemoteGroups(RemoteCluster cluster) {
@@ -54,20 +65,58 @@ public final class RemoteGroups {
     }
 
     /// Reads the matching groups from the brokers that list them. FindCoordinator is avoided, since
-    /// it would create the offsets topic on a source that has none.
+    /// it would create the offsets topic on a source that has none. Share groups are omitted.
     public CompletableFuture<Results<String, Map<TopicPartition, Committed>>> read(
             Selection selection) {
+        return list(selection, requireStable)
+                .thenCompose(_ ->
+                        fetchAll(
+                                coordinators.keySet().stream()
+                                        .filter(group -> !isShareGroup(group))
+                                        .toList()));
+    }
+
+    /// Like [#read], but for the `stop` command: it asks every broker, and includes the start
+    /// offsets of share groups.
+    public CompletableFuture<Results<String, Map<TopicPartition, Committed>>> readWithShareGroups(
+            Predicate<String> selection) {
+        return list(selection, true).thenCompose(_ -> fetchAll(coordinators.keySet()));
+    }
+
+    /// Returns the protocol type of each matching group that was listed.
+    public Map<String, String> protocolTypes() {
+        return Collections.unmodifiableMap(protocolTypes);
+    }
+
+    /// Returns the matching share groups that were listed.
+    public Set<String> shareGroups() {
+        return protocolTypes.keySet().stream()
+                .filter(this::isShareGroup)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private boolean isShareGroup(String group) {
+        return SHARE.equals(protocolTypes.get(group));
+    }
+
+    /// Returns the expressions of `selection` that match none of `groups`. The default is never
+    /// among them, because a cluster need not have groups.
+    public static List<String> unmatched(Selection selection, Collection<String> groups) {
+        return selection.unmatched(groups).stream()
+                .filter(expression -> !expression.equals(Selection.ALL.toString()))
+                .toList();
+    }
+
+    private CompletableFuture<?> list(Predicate<String> selection, boolean asksAll) {
         return cluster.refresh()
-                .thenCompose(
-                        view -> Futures.all(candidates(view), broker -> list(broker, selection)))
-                .thenCompose(_ -> fetchAll(coordinators.keySet()));
+                .thenCompose(view ->
+                        Futures.all(candidates(view, asksAll), broker -> list(broker, selection)));
     }
 
     /// Returns the brokers to list groups from: only the leaders of the offsets topic, so that an
-    /// unreachable broker without groups blocks nothing. With `requireStable`, which the `stop`
-    /// command uses, returns all brokers, because stale metadata must not hide a group from that
-    /// command.
-    private Collection<PeerAddress> candidates(RemoteMetadata view) {
+    /// unreachable broker without groups blocks nothing. With `asksAll`, returns all brokers, so
+    /// that stale metadata cannot hide a group.
+    private Collection<PeerAddress> candidates(RemoteMetadata view, boolean asksAll) {
         var leaders = new LinkedHashSet<PeerAddress>();
         for (var partition : view.partitions(List.of(InternalTopics.GROUP_OFFSETS))) {
             PeerAddress leader = view.leaderAddress(partition);
@@ -76,10 +125,10 @@ public final class RemoteGroups {
             }
             leaders.add(leader);
         }
-        return requireStable || leaders.isEmpty() ? view.brokers().values() : leaders;
+        return asksAll || leaders.isEmpty() ? view.brokers().values() : leaders;
     }
 
-    private CompletableFuture<?> list(PeerAddress broker, Selection selection) {
+    private CompletableFuture<?> list(PeerAddress broker, Predicate<String> selection) {
         return cluster.send(broker, Apis.LIST_GROUPS, _ -> new ListGroupsRequest())
                 .thenAccept(response -> {
                     if (response.errorCode() != 0) {
@@ -88,7 +137,8 @@ public final class RemoteGroups {
                     }
                     for (var group : response.groups()) {
                         if (selection.test(group.groupId())
-                                && !group.protocolType().equals("share")) {
+                                && !MirrorNote.isNoteGroup(group.groupId())) {
+                            protocolTypes.put(group.groupId(), group.protocolType());
                             coordinators.put(group.groupId(), broker);
                             states.put(group.groupId(), group.groupState());
                         }
@@ -102,7 +152,11 @@ public final class RemoteGroups {
 
     /// Finds the coordinators of groups on the target, and reads their offsets. The groups need not
     /// exist.
-    CompletableFuture<Results<String, Map<TopicPartition, Committed>>> find(List<String> groups) {
+    ///
+    /// @param shareGroups the groups to read as share groups
+    CompletableFuture<Results<String, Map<TopicPartition, Committed>>> find(
+            List<String> groups, Set<String> shareGroups) {
+        groups.stream().filter(shareGroups::contains).forEach(id -> protocolTypes.put(id, SHARE));
         return cluster.sendToAny(
                         Apis.FIND_COORDINATOR,
                         _ -> new FindCoordinatorRequest().coordinatorKeys(groups))
@@ -159,15 +213,20 @@ public final class RemoteGroups {
 
     private CompletableFuture<Results<String, Map<TopicPartition, Committed>>> fetchAll(
             Collection<String> groups) {
-        return RemoteCluster.scatter(
-                        groups,
-                        coordinators::get,
-                        offsets,
-                        (broker, all) ->
-                                Futures.inBatches(
-                                        all, GROUPS_PER_REQUEST, batch -> fetch(broker, batch)))
+        return RemoteCluster.scatter(groups, coordinators::get, offsets, this::fetchByType)
                 .whenComplete(
                         (_, _) -> offsets.errors().keySet().forEach(offsets.values()::remove));
+    }
+
+    private CompletableFuture<?> fetchByType(PeerAddress broker, List<String> groups) {
+        List<String> shared = groups.stream().filter(this::isShareGroup).toList();
+        List<String> others = groups.stream().filter(group -> !isShareGroup(group)).toList();
+        return Futures.inBatches(others, GROUPS_PER_REQUEST, batch -> fetch(broker, batch))
+                .thenCompose(_ ->
+                        Futures.inBatches(
+                                shared,
+                                GROUPS_PER_REQUEST,
+                                batch -> ShareOffsets.fetch(cluster, broker, batch, offsets)));
     }
 
     /// Fetches the offsets of groups from their coordinator. Before Kafka 3.0, an OffsetFetch
@@ -235,7 +294,7 @@ public final class RemoteGroups {
         var known = offsets.values().get(group);
         if (error != 0) {
             offsets.fail(group, ErrorCode.of(error), null);
-        } else if (known != null && committed.offset() >= 0) {
+        } else if (known != null && (committed.offset() >= 0 || MirrorNote.isNoteGroup(group))) {
             known.put(new TopicPartition(topic, index), committed);
         }
     }

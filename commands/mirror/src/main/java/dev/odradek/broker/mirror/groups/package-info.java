@@ -1,4 +1,5 @@
-/// Copies the committed offsets of groups, only forward and never ahead of the records.
+/// Copies the committed offsets of groups, only forward and never ahead of the records. Records
+/// their age, and compares them for a stop.
 ///
 /// Threads: the command's event loop.
 @NullMarked

@@ -12,6 +12,7 @@ import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.MetadataResponse;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +40,11 @@ public final class StopAttempt {
             topics.orThrow("close mirror");
             return ends;
         });
+    }
+
+    /// Returns the log end offsets at which this attempt has found partitions closed.
+    public Map<TopicPartition, Long> ends() {
+        return Collections.unmodifiableMap(ends);
     }
 
     /// Makes the mirrors writable: ends their copying, aborts their open transactions, and removes

@@ -28,7 +28,8 @@ public record UnfinishedTransaction(
         int producerEpoch,
         int coordinatorEpoch,
         long firstOffset) {
-    static CompletableFuture<Results<TopicPartition, List<UnfinishedTransaction>>> find(
+    /// Lists the open transactions of copied producers in these partitions of the target.
+    public static CompletableFuture<Results<TopicPartition, List<UnfinishedTransaction>>> find(
             RemoteCluster target, Collection<TopicPartition> partitions) {
         return target.sendToLeaders(
                 partitions,

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.mirror.cluster.ModelCluster;
 import dev.odradek.broker.mirror.cluster.Selection;
@@ -173,7 +172,7 @@ class LargeClusterTest {
                 .filteredOn(line -> line.matches("t\\d+ +copying +7 +\\d+"))
                 .hasSize(3_000);
         assertThat(lines().getLast()).contains("Group g0 is behind", "and 1990 more");
-        assertThat(roundTrips).hasSizeLessThan(150);
+        assertThat(roundTrips.size()).isLessThan(175);
     }
 
     private List<String> check() throws Exception {
@@ -193,7 +192,7 @@ class LargeClusterTest {
                 StubbedClusters.client(
                         model == source,
                         new PeerAddress("model", 1),
-                        new DrainingLoop(loop),
+                        new DrainingLoop(loop, 3_600_000),
                         to ->
                                 new Channel(
                                         model.connect()
@@ -235,38 +234,6 @@ class LargeClusterTest {
         @Override
         public TaskQueue loop() {
             return loop;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    /// Completes each call on the caller's thread, before that thread waits for it.
-    private record DrainingLoop(VirtualLoop loop) implements TaskQueue {
-        @Override
-        public void execute(Runnable task) {
-            loop.execute(task);
-            loop.runFor(3_600_000);
-        }
-
-        @Override
-        public boolean offer(Runnable task) {
-            return loop.offer(task);
-        }
-
-        @Override
-        public ScheduledTask schedule(long delayMs, Runnable task) {
-            return loop.schedule(delayMs, task);
-        }
-
-        @Override
-        public String name() {
-            return loop.name();
-        }
-
-        @Override
-        public boolean isOwner() {
-            return true;
         }
 
         @Override

@@ -16,12 +16,15 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.MirrorNote;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
+import dev.odradek.wire.message.AlterShareGroupOffsetsResponse;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreatePartitionsRequest;
 import dev.odradek.wire.message.CreatePartitionsResponse;
@@ -45,6 +48,11 @@ import dev.odradek.wire.message.DescribeProducersResponse;
 import dev.odradek.wire.message.DescribeProducersResponse.PartitionResponse;
 import dev.odradek.wire.message.DescribeProducersResponse.ProducerState;
 import dev.odradek.wire.message.DescribeProducersResponse.TopicResponse;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseTopic;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FindCoordinatorRequest;
@@ -96,6 +104,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster whose partitions store only their offsets, for tests of topics, groups and stops. The
@@ -126,6 +135,12 @@ public final class ModelCluster {
         /// The first offset of an open transaction, or -1.
         public long openFrom = -1;
 
+        /// The first offset of a second open transaction, which began later, or -1.
+        public long alsoOpenFrom = -1;
+
+        /// The error of every fetch and every write.
+        public ErrorCode error = ErrorCode.NONE;
+
         public boolean isOffline;
         public boolean isForbidden;
         public boolean isUnknownToOneBroker;
@@ -139,6 +154,19 @@ public final class ModelCluster {
     public final Map<String, String> defaults = new TreeMap<>();
     public final Map<String, Map<String, Committed>> offsets = new TreeMap<>();
     public final Set<String> groupsWithMembers = new HashSet<>();
+
+    /// The protocol types of the groups that have had members.
+    public final Map<String, String> protocolTypes = new TreeMap<>();
+
+    /// The errors with which the offsets of groups are read.
+    public final Map<String, ErrorCode> groupErrors = new TreeMap<>();
+
+    /// The wall time of each group's latest accepted commit.
+    public final Map<String, Long> committedMs = new TreeMap<>();
+
+    /// The groups that hold [MirrorNote]s, which are not among [#offsets].
+    public final Map<String, Map<String, Committed>> notes = new TreeMap<>();
+
     public final List<ApiKey> requests = new ArrayList<>();
     public String id;
     public int brokers = 2;
@@ -192,7 +220,13 @@ public final class ModelCluster {
     }
 
     public Map<String, Committed> group(String name) {
-        return offsets.computeIfAbsent(name, _ -> new TreeMap<>());
+        return (MirrorNote.isNoteGroup(name) ? notes : offsets)
+                .computeIfAbsent(name, _ -> new TreeMap<>());
+    }
+
+    public Map<String, Committed> shareGroup(String name) {
+        protocolTypes.put(name, "share");
+        return group(name);
     }
 
     private Topic topic(String name, Uuid topicId) {
@@ -238,13 +272,7 @@ public final class ModelCluster {
                 yield Apis.WRITE_TXN_MARKERS.errorReply(r, (short) 1, ErrorCode.NONE);
             }
             case ListGroupsRequest _ ->
-                    new ListGroupsResponse()
-                            .groups(
-                                    broker == 1
-                                            ? map(
-                                                    offsets.keySet(),
-                                                    name -> new ListedGroup().groupId(name))
-                                            : List.of());
+                    new ListGroupsResponse().groups(broker == 1 ? listGroups() : List.of());
             case DescribeGroupsRequest r ->
                     new DescribeGroupsResponse().groups(map(r.groups(), this::members));
             case FindCoordinatorRequest r ->
@@ -262,8 +290,56 @@ public final class ModelCluster {
                             ? fetchOneGroup(r.groupId())
                             : new OffsetFetchResponse().groups(map(r.groups(), this::fetchGroup));
             case OffsetCommitRequest r -> commit(r);
+            case DescribeShareGroupOffsetsRequest r ->
+                    new DescribeShareGroupOffsetsResponse()
+                            .groups(map(r.groups(), each -> startOffsets(each.groupId())));
+            case AlterShareGroupOffsetsRequest r -> alterStartOffsets(r);
             default -> throw new AssertionError(request);
         };
+    }
+
+    private List<ListedGroup> listGroups() {
+        return Stream.concat(offsets.keySet().stream(), notes.keySet().stream())
+                .map(name ->
+                        new ListedGroup()
+                                .groupId(name)
+                                .protocolType(protocolTypes.getOrDefault(name, "")))
+                .toList();
+    }
+
+    private short groupError(String group) {
+        return groupErrors.getOrDefault(group, ErrorCode.NONE).code();
+    }
+
+    private DescribeShareGroupOffsetsResponseGroup startOffsets(String name) {
+        var response =
+                new DescribeShareGroupOffsetsResponseGroup()
+                        .groupId(name)
+                        .errorCode(groupError(name));
+        offsets.getOrDefault(name, Map.of())
+                .forEach((topic, at) -> {
+                    var start =
+                            new DescribeShareGroupOffsetsResponsePartition()
+                                    .startOffset(at.offset());
+                    response.topics()
+                            .add(
+                                    new DescribeShareGroupOffsetsResponseTopic()
+                                            .topicName(topic)
+                                            .partitions(List.of(start)));
+                });
+        return response;
+    }
+
+    private AlterShareGroupOffsetsResponse alterStartOffsets(
+            AlterShareGroupOffsetsRequest request) {
+        if (groupsWithMembers.contains(request.groupId())) {
+            return new AlterShareGroupOffsetsResponse().errorCode(ErrorCode.NON_EMPTY_GROUP.code());
+        }
+        for (var topic : request.topics()) {
+            long start = topic.partitions().iterator().next().startOffset();
+            shareGroup(request.groupId()).put(topic.topicName(), new Committed(start, "", -1));
+        }
+        return new AlterShareGroupOffsetsResponse();
     }
 
     private MetadataResponse metadata(MetadataRequest request, int broker) {
@@ -387,6 +463,10 @@ public final class ModelCluster {
                     hasRecord || each.fetchOffset() == end
                             ? ErrorCode.NONE
                             : ErrorCode.OFFSET_OUT_OF_RANGE;
+            if (topic(asked.topic(), asked.topicId()).error != ErrorCode.NONE) {
+                error = topic(asked.topic(), asked.topicId()).error;
+                hasRecord = false;
+            }
             response.partitions()
                     .add(
                             new FetchResponse.PartitionData()
@@ -417,7 +497,7 @@ public final class ModelCluster {
         Topic topic = topic(data.name(), data.topicId());
         ErrorCode error =
                 switch (topic.mirror() == null ? Stage.HALTED : topic.mirror().stage()) {
-                    case COPYING -> ErrorCode.NONE;
+                    case COPYING -> topic.error;
                     case HALTED -> CopyWrite.NOT_COPYING;
                     case CLOSING -> CopyWrite.CLOSED;
                 };
@@ -434,7 +514,10 @@ public final class ModelCluster {
                             new PartitionProduceResponse()
                                     .index(each.index())
                                     .errorCode(error.code())
-                                    .unknownTaggedFields(position.fields()));
+                                    .unknownTaggedFields(
+                                            topic.error == ErrorCode.NONE
+                                                    ? position.fields()
+                                                    : List.of()));
         }
         return response;
     }
@@ -444,6 +527,10 @@ public final class ModelCluster {
                 new ProducerState()
                         .producerId(TopicMirror.PRODUCER_ID_MIN)
                         .currentTxnStartOffset(topic(asked.name()).openFrom);
+        var second =
+                new ProducerState()
+                        .producerId(TopicMirror.PRODUCER_ID_MIN + 1)
+                        .currentTxnStartOffset(topic(asked.name()).alsoOpenFrom);
         return new TopicResponse()
                 .name(asked.name())
                 .partitions(
@@ -452,7 +539,7 @@ public final class ModelCluster {
                                 index ->
                                         new PartitionResponse()
                                                 .partitionIndex(index)
-                                                .activeProducers(List.of(producer))));
+                                                .activeProducers(List.of(producer, second))));
     }
 
     private DescribedGroup members(String group) {
@@ -465,7 +552,7 @@ public final class ModelCluster {
     }
 
     private OffsetFetchResponse fetchOneGroup(String name) {
-        var response = new OffsetFetchResponse();
+        var response = new OffsetFetchResponse().errorCode(groupError(name));
         group(name)
                 .forEach((topic, at) -> {
                     var partition =
@@ -483,8 +570,10 @@ public final class ModelCluster {
     }
 
     private OffsetFetchResponseGroup fetchGroup(OffsetFetchRequestGroup asked) {
-        var response = new OffsetFetchResponseGroup().groupId(asked.groupId());
-        group(asked.groupId())
+        String name = asked.groupId();
+        var response = new OffsetFetchResponseGroup().groupId(name).errorCode(groupError(name));
+        (MirrorNote.isNoteGroup(name) ? notes : offsets)
+                .getOrDefault(name, Map.of())
                 .forEach((topic, at) -> {
                     var partition =
                             new OffsetFetchResponsePartitions()
@@ -506,7 +595,9 @@ public final class ModelCluster {
         }
         for (var topic : request.topics()) {
             var at = topic.partitions().getFirst();
-            assertThat(PrivateTag.FORWARD_ONLY.find(at.unknownTaggedFields())).isNotNull();
+            assertThat(PrivateTag.FORWARD_ONLY.find(at.unknownTaggedFields()) == null)
+                    .isEqualTo(MirrorNote.isNoteGroup(request.groupId()));
+            committedMs.put(request.groupId(), loop.wallMs());
             group(request.groupId())
                     .put(
                             topic.name(),

@@ -1,0 +1,227 @@
+package dev.odradek.broker.mirror.cli;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.mirror.cluster.LogOffset;
+import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.RemoteMetadata;
+import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.cluster.Selection;
+import dev.odradek.broker.mirror.cluster.StopWarning;
+import dev.odradek.broker.mirror.groups.Committed;
+import dev.odradek.broker.mirror.groups.Holdups;
+import dev.odradek.broker.mirror.groups.OffsetsAge;
+import dev.odradek.broker.mirror.groups.RemoteGroups;
+import dev.odradek.broker.mirror.groups.Waivers;
+import dev.odradek.broker.mirror.topics.MirroredTopics;
+import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
+import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.OffsetsCopy;
+import dev.odradek.wire.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+
+/// The part of `describe` that is about group offsets: their age, the groups that differ, and what
+/// holds them back.
+final class OffsetsReport {
+    /// Twice the default `transaction.timeout.ms`, for which a healthy producer can hold back the
+    /// offsets.
+    static final long DEFAULT_AGE_MAX_MS = 120_000;
+
+    /// The time that a copier needs for its first offsets, after it has created a small mirror.
+    private static final long FIRST_COPY_MS = 30_000;
+
+    private final BlockingCluster source;
+    private final BlockingCluster target;
+    private final Clock clock;
+    private final Problems obstacles;
+    private final Output output;
+    private final Set<String> groupsBehind = new TreeSet<>();
+    private final Set<String> topicsBehind = new TreeSet<>();
+
+    /// The topics in which a group has an offset in the source, but none in the target.
+    private final Set<String> topicsLacking = new TreeSet<>();
+
+    private List<OffsetsAge> ages = List.of();
+
+    OffsetsReport(
+            BlockingCluster source,
+            BlockingCluster target,
+            Clock clock,
+            Problems obstacles,
+            Output output) {
+        this.source = source;
+        this.target = target;
+        this.clock = clock;
+        this.obstacles = obstacles;
+        this.output = output;
+    }
+
+    /// Returns false if a group is behind in a topic whose offsets are older than `ageMaxMs`, or
+    /// were never copied.
+    ///
+    /// @param sourceEnds the partitions to compare
+    boolean check(
+            Selection topics,
+            Selection groups,
+            Map<String, TopicMirror> mirrors,
+            Map<TopicPartition, Long> sourceEnds,
+            long ageMaxMs) {
+        compareGroups(groups, sourceEnds.keySet());
+        Set<String> stale = staleTopics(mirrors, ageMaxMs);
+        for (String topic : stale) {
+            obstacles.add(
+                    "The group offsets of topic ",
+                    topic,
+                    " are out of date: no complete copy was recorded in the last %s seconds"
+                            .formatted(ageMaxMs / 1000));
+        }
+        if (!groupsBehind.isEmpty()) {
+            String reason = " is behind in the target, and waits for " + slowest(sourceEnds);
+            explainHoldups(mirrors);
+            if (!stale.isEmpty()) {
+                explainUnmirrored(topics);
+            }
+            groupsBehind.forEach(group -> obstacles.add("Group ", group, reason));
+        }
+        return stale.isEmpty();
+    }
+
+    void print() {
+        ages.forEach(age -> OffsetsAgeLine.print(age, clock.wallMs(), output));
+    }
+
+    private void compareGroups(Selection groups, Set<TopicPartition> partitions) {
+        var copies = read(target, new RemoteGroups(target.remote()), groups).values();
+        var reader = new RemoteGroups(source.remote());
+        var originals = read(source, reader, groups);
+        RemoteGroups.unmatched(groups, reader.protocolTypes().keySet())
+                .forEach(each -> output.warning(StopWarning.unmatched("group", each).message()));
+        for (String group : reader.shareGroups()) {
+            obstacles.add("Share group ", group, " is copied only by a planned stop");
+        }
+        if (!originals.errors().isEmpty()) {
+            // An unreadable group can be behind in any topic.
+            partitions.forEach(partition -> topicsBehind.add(partition.topic()));
+        }
+        originals
+                .values()
+                .forEach((group, offsets) -> {
+                    boolean isAhead = false;
+                    for (var original : offsets.entrySet()) {
+                        TopicPartition partition = original.getKey();
+                        Committed copy = copies.getOrDefault(group, Map.of()).get(partition);
+                        long offset = copy == null ? -1 : copy.offset();
+                        if (!partitions.contains(partition)) {
+                            continue;
+                        }
+                        isAhead |= offset > original.getValue().offset();
+                        if (offset < original.getValue().offset()) {
+                            groupsBehind.add(group);
+                            topicsBehind.add(partition.topic());
+                        }
+                        if (copy == null) {
+                            topicsLacking.add(partition.topic());
+                        }
+                    }
+                    if (isAhead) {
+                        obstacles.add(
+                                "Group ",
+                                group,
+                                " is ahead in the target, and is never moved back");
+                    }
+                });
+    }
+
+    private Results<String, Map<TopicPartition, Committed>> read(
+            BlockingCluster cluster, RemoteGroups reader, Selection groups) {
+        var read = cluster.call(_ -> reader.read(groups));
+        read.errors()
+                .forEach((group, error) ->
+                        obstacles.add(
+                                "Cannot read group ",
+                                group,
+                                " in the %s: %s. Correct that, or exclude it with --exclude-groups, also in 'run'"
+                                        .formatted(cluster.remote(), error)));
+        return read;
+    }
+
+    private Set<String> staleTopics(Map<String, TopicMirror> mirrors, long ageMaxMs) {
+        boolean isFirstCopyDue = mirrors.values().stream().allMatch(this::hasFinishedFirstCopy);
+        Map<String, OffsetsCopy> copies;
+        try {
+            copies = target.call(OffsetsAge::read);
+        } catch (CompletionException e) {
+            obstacles.add("The age of the group offsets is unknown. " + MirrorException.reason(e));
+            // A busy group is always a little behind, so only a missing offset proves anything.
+            return isFirstCopyDue ? topicsLacking : Set.of();
+        }
+        ages = OffsetsAge.of(mirrors.keySet(), copies);
+        var stale = new TreeSet<>(topicsBehind);
+        stale.removeIf(topic ->
+                copies.get(topic) instanceof OffsetsCopy copy
+                        ? clock.wallMs() - copy.timeMs() <= ageMaxMs
+                        : !isFirstCopyDue);
+        return stale;
+    }
+
+    private boolean hasFinishedFirstCopy(TopicMirror mirror) {
+        return mirror.stage() != TopicMirror.Stage.COPYING
+                || (mirror.caughtUpMs() != TopicMirror.NEVER
+                        && clock.wallMs() - mirror.createdMs() > FIRST_COPY_MS);
+    }
+
+    private void explainHoldups(Map<String, TopicMirror> mirrors) {
+        Waivers waivers =
+                target.call(remote -> Waivers.read(remote).exceptionally(_ -> Waivers.NONE));
+        Holdups holdups =
+                target.call(remote -> Holdups.find(source.remote().view(), remote, mirrors));
+        holdups.topics()
+                .forEach((topic, stage) -> {
+                    String effect =
+                            waivers.covers(topic, stage)
+                                    ? "but no longer holds back the offsets of other topics"
+                                    : "and holds back the offsets of all groups. "
+                                            + Waivers.adviceForTopic("TOPIC");
+                    obstacles.add("Topic ", topic, " " + Holdups.condition(stage) + ", " + effect);
+                });
+        holdups.transactions().stream()
+                .filter(open -> !waivers.covers(open))
+                .map(UnfinishedTransaction::partition)
+                .distinct()
+                .forEach(partition ->
+                        obstacles.add(
+                                "An open transaction in ",
+                                partition,
+                                " holds back the offsets of all groups. "
+                                        + Waivers.adviceForTransaction("TOPIC")));
+    }
+
+    private void explainUnmirrored(Selection topics) {
+        RemoteMetadata to = target.remote().view();
+        for (String topic : MirroredTopics.select(source.remote().view(), topics)) {
+            if (!to.topics().containsKey(topic)) {
+                obstacles.add(
+                        "Topic ",
+                        topic,
+                        " has no mirror. If the copier selects it, it holds back the offsets of all groups");
+            }
+        }
+    }
+
+    /// Names the partition whose last stable offset is furthest from the source's end.
+    private String slowest(Map<TopicPartition, Long> sourceEnds) {
+        var gaps = new TreeMap<>(sourceEnds);
+        var stable =
+                target.call(remote -> LogOffset.LAST_STABLE.read(remote, gaps.keySet())).values();
+        gaps.replaceAll((partition, end) -> end - stable.getOrDefault(partition, 0L));
+        return gaps.entrySet().stream()
+                .filter(gap -> gap.getValue() > 0)
+                .max(Map.Entry.comparingByValue())
+                .map(gap -> "the records or open transactions of " + gap.getKey())
+                .orElse("the copier, which skips groups with members in the target");
+    }
+}

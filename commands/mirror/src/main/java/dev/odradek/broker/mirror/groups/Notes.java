@@ -1,0 +1,71 @@
+package dev.odradek.broker.mirror.groups;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.odradek.broker.mirror.cluster.MirrorException;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.MirrorNote;
+import dev.odradek.wire.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/// Reads and writes [MirrorNote]s on the target. A failure is permanent only if a permission is
+/// missing.
+final class Notes {
+    private Notes() {}
+
+    static CompletableFuture<SortedMap<TopicPartition, String>> read(
+            RemoteCluster target, MirrorNote kind) {
+        return read(new RemoteGroups(target), kind);
+    }
+
+    private static CompletableFuture<SortedMap<TopicPartition, String>> read(
+            RemoteGroups reader, MirrorNote kind) {
+        return reader.find(List.of(kind.groupId()), Set.of())
+                .thenApply(found -> {
+                    found.errors().values().forEach(error -> check("read", kind, error.code()));
+                    var notes = new TreeMap<TopicPartition, String>();
+                    found.values()
+                            .getOrDefault(kind.groupId(), Map.of())
+                            .forEach((partition, each) -> notes.put(partition, each.metadata()));
+                    return notes;
+                });
+    }
+
+    /// Replaces the notes of these partitions, and keeps all others.
+    static CompletableFuture<?> write(
+            RemoteCluster target, MirrorNote kind, Map<TopicPartition, String> notes) {
+        if (notes.isEmpty()) {
+            return completedFuture(true);
+        }
+        var commits = new TreeMap<TopicPartition, Committed>();
+        notes.forEach((partition, note) ->
+                commits.put(partition, new Committed(MirrorNote.NO_OFFSET, note, -1)));
+        var reader = new RemoteGroups(target);
+        String group = kind.groupId();
+        // The commit is not forward-only, so that it also repairs a reset of all groups.
+        return read(reader, kind)
+                .thenCompose(_ ->
+                        OffsetWriter.commit(
+                                target, reader.coordinator(group), group, commits, List.of()))
+                .thenAccept(error -> check("write", kind, error));
+    }
+
+    private static void check(String action, MirrorNote kind, ErrorCode error) {
+        if (error == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+            throw new MirrorException(
+                    "The user of the target needs the permission READ on group " + kind.groupId(),
+                    true);
+        }
+        if (error != ErrorCode.NONE) {
+            throw new MirrorException(
+                    "Cannot %s group %s on the target: %s"
+                            .formatted(action, kind.groupId(), error));
+        }
+    }
+}
