@@ -445,11 +445,11 @@ public enum Exemption {
 
     // The schema registry
     MIRROR_LOST_RECORDS(
-            "MirrorMatchesSource, NoSilentGap, OneWriter, ProducerIdsApart, OffsetsBehindData, PlannedStopLosesNothing, StopEndsTransactions, MirrorHaltsOnlyWithCause",
+            "MirrorMatchesSource, NoSilentGap, OneWriter, ProducerIdsApart, OffsetsBehindData, PlannedStopLosesNothing, StopNamesEveryDifference, StopEndsTransactions, MirrorHaltsOnlyWithCause",
             "a mirror or its group offsets, once the target has lost committed records as permitted",
             "The source may no longer have them, and nothing is copied after the stop"),
     SOURCE_LOST_RECORDS(
-            "OffsetsBehindData, PlannedStopLosesNothing",
+            "OffsetsBehindData, PlannedStopLosesNothing, StopNamesEveryDifference",
             "group offsets that depend on a topic whose source has lost records",
             "They may be ahead of the data in the source too"),
     HALTED_MIRROR_STOPPED(

@@ -64,6 +64,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 shortRuns(PlantedLegacyBugs.ALL, Trait.LEGACY_CLIENTS, Trait.TRANSACTIONS),
                 shortRuns(PlantedMirrorBugs.IN_SHORT_RUNS, Trait.MIRROR),
                 cluster(Preset.MIRROR, PlantedMirrorBugs.IN_LONG_RUNS),
+                shortRuns(PlantedStopBugs.ALL, Trait.MIRROR),
                 shortRuns(PlantedTierBugs.IN_SHORT_RUNS, Trait.TIERING),
                 cluster(Preset.TIERING, PlantedTierBugs.IN_LONG_RUNS),
                 cluster(

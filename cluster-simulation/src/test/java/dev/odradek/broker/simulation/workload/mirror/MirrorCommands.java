@@ -1,5 +1,7 @@
 package dev.odradek.broker.simulation.workload.mirror;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.mirror.Mirror;
@@ -7,25 +9,33 @@ import dev.odradek.broker.mirror.MirrorStop;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Selection;
+import dev.odradek.broker.mirror.groups.Waivers;
+import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.simulation.cluster.SimCluster;
 import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.sim.SimHost;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimProcess;
+import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the commands of `odradek-mirror.sh` on machines of their own. While the faults last, it
 /// kills and pauses them, and cuts their links to the source.
 final class MirrorCommands {
-    private static final Selection ALL = Selection.of(ClusterPlan.MIRROR_PREFIX + ".*");
+    static final Selection ALL = Selection.of(ClusterPlan.MIRROR_PREFIX + ".*");
 
     private static final long INTERVAL_MS = 1_000;
     private static final long STOP_TIMEOUT_MS = 15_000;
@@ -33,12 +43,18 @@ final class MirrorCommands {
     private static final long LONG_FAULT_MS_MAX = 8_000;
     private static final int STOP_STEPS_MAX = 300;
 
+    private interface StopCall {
+        CompletableFuture<MirrorStop.Result> run(
+                MirrorStop stop, RemoteCluster source, RemoteCluster target);
+    }
+
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final List<SourceBroker> brokers = new ArrayList<>();
     private final List<SimMachine> copiers;
     private final SimMachine stopper;
     private final Map<String, Mirror> running = new TreeMap<>();
+    private final Set<TopicPartition> aborted = new TreeSet<>();
     private String stopStatus = "has not begun";
     private boolean isEnded;
     private long stepsUntilKill;
@@ -113,9 +129,42 @@ final class MirrorCommands {
         return stopper.isRunning();
     }
 
-    /// Runs one `stop`, which may fail or be interrupted.
-    void stop(Selection topics, boolean isPlanned, Runnable onSuccess) {
-        onStopStatus("begins for " + topics + (isPlanned ? "" : " with --now"));
+    /// Runs one `stop --now`, which may fail or be interrupted.
+    void stopNow(Selection topics, Runnable onSuccess) {
+        onStopStatus("begins for " + topics + " with --now");
+        stop(topics, (stop, _, _) -> stop.now(Selection.ALL), _ -> onSuccess.run());
+    }
+
+    /// Runs one planned `stop`, which may fail or be interrupted.
+    ///
+    /// @param unblocked the topics for which `unblock-groups` is run first, whether or not it fails
+    void stopAsPlanned(
+            Selection topics,
+            Selection groups,
+            @Nullable Selection unblocked,
+            Consumer<StopReport> onSuccess) {
+        onStopStatus(
+                "begins for %s and groups %s, unblocking %s".formatted(topics, groups, unblocked));
+        stop(
+                topics,
+                (stop, source, target) ->
+                        (unblocked == null
+                                        ? completedFuture(true)
+                                        : unblock(source, target, unblocked))
+                                .thenCompose(_ -> stop.planned(source, groups)),
+                result ->
+                        onSuccess.accept(
+                                new StopReport(topics, groups, result.warnings(), aborted)));
+    }
+
+    private static CompletableFuture<String> unblock(
+            RemoteCluster source, RemoteCluster target, Selection topics) {
+        return source.refresh()
+                .thenCompose(view -> Waivers.grant(view, target, topics))
+                .handle((_, failure) -> failure == null ? "" : MirrorException.reason(failure));
+    }
+
+    private void stop(Selection topics, StopCall call, Consumer<MirrorStop.Result> onSuccess) {
         start(
                 stopper,
                 (source, target) -> {
@@ -126,27 +175,31 @@ final class MirrorCommands {
                                     topics,
                                     STOP_TIMEOUT_MS,
                                     this::onStopStatus,
-                                    open -> onStopStatus("aborts " + open));
+                                    this::onAbort);
                     // As in the command, finding a live bootstrap server precedes the timeout.
                     var _ =
                             target.refresh()
-                                    .thenCompose(
-                                            _ -> isPlanned ? stop.planned(source, ALL) : stop.now())
+                                    .thenCompose(_ -> call.run(stop, source, target))
                                     .whenComplete((result, failure) ->
                                             cluster.operator.execute(() -> {
                                                 stopper.kill();
-                                                onStopStatus(
-                                                        failure == null
-                                                                ? "returned " + result
-                                                                : "failed: "
-                                                                        + MirrorException.reason(
-                                                                                failure));
                                                 if (failure == null) {
-                                                    onSuccess.run();
+                                                    onStopStatus("returned " + result);
+                                                    onSuccess.accept(result);
+                                                } else {
+                                                    onStopStatus(
+                                                            "failed: "
+                                                                    + MirrorException.reason(
+                                                                            failure));
                                                 }
                                             }));
                 });
         stepsUntilKill = random.nextInt(3) == 0 ? random.nextInt(STOP_STEPS_MAX) : Long.MAX_VALUE;
+    }
+
+    private void onAbort(UnfinishedTransaction open) {
+        aborted.add(open.partition());
+        onStopStatus("aborts " + open);
     }
 
     /// Must be called after each step while a mirror is closing, which is when an interruption

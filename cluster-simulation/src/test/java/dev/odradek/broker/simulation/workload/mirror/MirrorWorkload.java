@@ -8,20 +8,24 @@ import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.broker.simulation.node.MatchingReplicas;
 import dev.odradek.broker.simulation.node.Timeline;
+import dev.odradek.broker.simulation.workload.mirror.SourceCluster.Commit;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Mirrors a [SourceCluster] into the simulated cluster, and then stops the mirror: during the
-/// faults or after them, as planned or with `--now`.
+/// faults or after them, as planned or with `--now`. A planned stop may have to unblock hanging
+/// transactions, and may move one topic first, in which the group then reads on in the source.
 public final class MirrorWorkload implements Workload {
     public static final NamedInvariant PLANNED_STOP_LOSES_NOTHING =
             NamedInvariant.of("PlannedStopLosesNothing");
@@ -50,6 +54,14 @@ public final class MirrorWorkload implements Workload {
     private final Set<String> halted = new TreeSet<>();
     // The topics that were stopped with `--now`.
     private final Set<String> abandoned = new TreeSet<>();
+    // The topics with hanging transactions, for which `unblock-groups` was run.
+    private final Set<String> unblocked = new TreeSet<>();
+    // The topic that a planned stop makes writable before the others.
+    private @Nullable String firstTopic;
+    // The report of the latest successful planned stop, until it is confirmed.
+    private @Nullable StopReport report;
+    // Whether every transaction that is still open in the source hangs.
+    private boolean areTransactionsFinal;
     private int stops;
     private long metadataOffset;
     private boolean hasStopBegun;
@@ -134,7 +146,20 @@ public final class MirrorWorkload implements Workload {
         if (isPlanned) {
             source.freeze();
             cluster.operator.schedule(
-                    random.nextLong(LAST_TRANSACTION_MS_MAX), source::endTransactions);
+                    random.nextLong(LAST_TRANSACTION_MS_MAX),
+                    () -> {
+                        if (random.nextInt(4) > 0) {
+                            source.endTransactions();
+                        }
+                        areTransactionsFinal = true;
+                    });
+            if (random.nextBoolean()) {
+                firstTopic =
+                        mirrors.keySet().stream()
+                                .filter(topic -> !source.mayHalt(topic))
+                                .findFirst()
+                                .orElse(null);
+            }
         }
         repeatStop();
     }
@@ -145,7 +170,7 @@ public final class MirrorWorkload implements Workload {
         if (isEnded) {
             return;
         }
-        if (!commands.isStopping() && !mirrors.isEmpty()) {
+        if (!commands.isStopping() && !mirrors.isEmpty() && isReportConfirmed()) {
             List<String> forced =
                     mirrors.keySet().stream()
                             .filter(topic ->
@@ -155,25 +180,102 @@ public final class MirrorWorkload implements Workload {
                                                     && stops >= PLANNED_STOPS_MAX))
                             .toList();
             abandoned.addAll(forced);
-            stops++;
-            if (forced.isEmpty()) {
-                commands.stop(
-                        anyOf(
-                                source.topics.keySet().stream()
-                                        .filter(topic -> !abandoned.contains(topic))
-                                        .toList()),
-                        true,
-                        () -> cluster.events.count(MirrorEvent.STOPPED_AS_PLANNED));
+            if (!forced.isEmpty()) {
+                commands.stopNow(
+                        anyOf(forced), () -> cluster.events.count(MirrorEvent.STOPPED_NOW));
+            } else if (firstTopic != null && mirrors.containsKey(firstTopic)) {
+                stopFirst(firstTopic);
             } else {
-                commands.stop(
-                        anyOf(forced), false, () -> cluster.events.count(MirrorEvent.STOPPED_NOW));
+                stopRest();
             }
         }
         cluster.operator.schedule(CHECK_MS, this::repeatStop);
     }
 
-    private static Selection anyOf(List<String> topics) {
-        return Selection.of(String.join("|", topics));
+    /// Stops one topic without the group, whose output in the other topics may still be missing.
+    private void stopFirst(String topic) {
+        Selection groups =
+                random.nextInt(3) == 0
+                        ? Selection.of("mistyped")
+                        : allExcept(List.of(SourceCluster.GROUP));
+        stopAsPlanned(only(List.of(topic)), groups, MirrorEvent.STOPPED_IN_PART);
+    }
+
+    private void stopRest() {
+        var topics = new ArrayList<>(source.topics.keySet());
+        topics.removeAll(abandoned);
+        if (firstTopic != null) {
+            readOn(firstTopic);
+            if (random.nextBoolean() || cluster.durability.hasLostIn(firstTopic)) {
+                topics.remove(firstTopic);
+            }
+        }
+        stops++;
+        stopAsPlanned(only(topics), MirrorCommands.ALL, MirrorEvent.STOPPED_AS_PLANNED);
+    }
+
+    /// Lets the group finish a topic in the source that is already writable in the target.
+    private void readOn(String topic) {
+        for (SourceLog log : source.logs()) {
+            long offset = log.lastStableOffset();
+            if (log.name.topic().equals(topic)
+                    && !(source.offsets.get(log.name) instanceof Commit last
+                            && last.offset() >= offset)) {
+                var commit = new Commit(offset, "late" + source.commitsByMetadata.size(), Map.of());
+                source.commitsByMetadata.put(commit.metadata(), commit);
+                source.offsets.put(log.name, commit);
+            }
+        }
+    }
+
+    private void stopAsPlanned(Selection topics, Selection groups, MirrorEvent success) {
+        List<String> hanging =
+                source.logs().stream()
+                        .filter(log -> areTransactionsFinal && !log.openTransactions().isEmpty())
+                        .map(log -> log.name.topic())
+                        .toList();
+        unblocked.addAll(hanging);
+        commands.stopAsPlanned(
+                topics,
+                groups,
+                hanging.isEmpty() ? null : anyOf(hanging),
+                printed -> {
+                    cluster.events.count(success);
+                    report = printed;
+                });
+    }
+
+    /// Whether no report is left to check. The next stop must wait for that, because it changes
+    /// what the report is about. A report that stays wrong fails [#checkStopped].
+    private boolean isReportConfirmed() {
+        try {
+            checkReport();
+            return true;
+        } catch (ViolationException _) {
+            return false;
+        }
+    }
+
+    private void checkReport() {
+        if (report != null) {
+            report.check(source, mirrors.keySet(), this::copy, clients);
+            report = null;
+        }
+    }
+
+    /// Selects topics by listing them, or by excluding all others.
+    private Selection only(List<String> topics) {
+        var others = new ArrayList<>(source.topics.keySet());
+        others.removeAll(topics);
+        return random.nextBoolean() || others.isEmpty() ? anyOf(topics) : allExcept(others);
+    }
+
+    private static Selection anyOf(List<String> names) {
+        return Selection.of(String.join("|", names));
+    }
+
+    private static Selection allExcept(List<String> names) {
+        return new Selection(MirrorCommands.ALL.included(), anyOf(names).included());
     }
 
     @Override
@@ -225,6 +327,7 @@ public final class MirrorWorkload implements Workload {
     }
 
     private void checkStopped() {
+        checkReport();
         ViolationException.check(
                 mirrors.isEmpty() && !commands.isStopping(),
                 Timeline.PROGRESS,
@@ -248,15 +351,18 @@ public final class MirrorWorkload implements Workload {
             return;
         }
         ViolationException.check(
-                copy.copiedEnd() == log.end && !copy.hasOwnMarker(),
+                copy.copiedEnd() == log.end
+                        && (!copy.hasOwnMarker() || unblocked.contains(log.name.topic())),
                 PLANNED_STOP_LOSES_NOTHING,
                 "%s is copied until %d%s; %s",
                 log,
                 copy.copiedEnd(),
                 copy.hasOwnMarker() ? ", and a transaction was aborted" : "",
                 commands);
+        // A stop may name the group instead of copying a late offset, which StopReport checks.
         ViolationException.check(
                 clients.hasOffsetOfSource(log.name)
+                        || log.name.topic().equals(firstTopic)
                         || Exemption.SOURCE_LOST_RECORDS.appliesIf(
                                 source.mayHalt(log.name.topic())),
                 PLANNED_STOP_LOSES_NOTHING,
