@@ -7,6 +7,7 @@ import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.message.DescribeProducersRequest;
 import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
@@ -245,7 +246,8 @@ class MirrorStopTest extends TwoClusters {
         settle();
         target.requests.clear();
         assertThat(stopNow().topics()).hasSize(1_001);
-        assertThat(target.requests).hasSizeLessThan(25);
+        assertThat(target.requests.lastIndexOf(ApiKey.PRODUCE)).as("until writable").isLessThan(16);
+        assertThat(target.requests).hasSizeLessThan(30);
     }
 
     @Test

@@ -151,6 +151,24 @@ class StopGroupsTest extends TwoClusters {
     }
 
     @Test
+    void copiesALateGroupAgainAfterItHasReadOnAgain() {
+        stopOrdersAndReadOn(7);
+        stopAsPlanned();
+        source.group("warehouse").put("orders", consumed(9));
+        stopAsPlanned();
+        assertThat(target.group("warehouse")).containsEntry("orders", copied(9));
+    }
+
+    @Test
+    void keepsAResetOnTheTargetAfterTheStop() {
+        stopAsPlanned(ORDERS, ALL);
+        target.group("shop").put("orders", copied(2));
+        assertThat(messages(stopAsPlanned()))
+                .anyMatch(line -> line.matches("Group shop is behind .* set on the target.*"));
+        assertThat(target.group("shop")).containsEntry("orders", copied(2));
+    }
+
+    @Test
     void onlyNamesALateGroupThatHasHadMembersOnTheTarget() {
         stopOrdersAndReadOn(8);
         target.protocolTypes.put("warehouse", "consumer");

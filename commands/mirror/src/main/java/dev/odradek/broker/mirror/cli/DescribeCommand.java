@@ -64,6 +64,7 @@ final class DescribeCommand {
         var blocked = new BlockedPartitions(source, target, obstacles);
         var offsets = new OffsetsReport(source, target, clock, obstacles, output);
         blocked.checkLeaders(mirrors.keySet());
+        offsets.readAges();
         boolean isHealthy;
         try {
             measure(comparablePartitions(mirrors, source.connect()));
@@ -74,7 +75,7 @@ final class DescribeCommand {
             obstacles.add(MirrorException.reason(e));
         }
         isHealthy &= print(mirrors);
-        offsets.print();
+        offsets.printAges(mirrors.keySet());
         obstacles.print("obstacle", output);
         return isHealthy;
     }

@@ -17,12 +17,12 @@ import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.OffsetsCopy;
 import dev.odradek.wire.TopicPartition;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /// The part of `describe` that is about group offsets: their age, the groups that differ, and what
 /// holds them back.
@@ -45,7 +45,8 @@ final class OffsetsReport {
     /// The topics in which a group has an offset in the source, but none in the target.
     private final Set<String> topicsLacking = new TreeSet<>();
 
-    private List<OffsetsAge> ages = List.of();
+    /// The latest complete copy of each topic, or null if they cannot be read.
+    private @Nullable Map<String, OffsetsCopy> recorded;
 
     OffsetsReport(
             BlockingCluster source,
@@ -58,6 +59,15 @@ final class OffsetsReport {
         this.clock = clock;
         this.obstacles = obstacles;
         this.output = output;
+    }
+
+    /// Reads when the offsets were last copied, which needs no source.
+    void readAges() {
+        try {
+            recorded = target.call(OffsetsAge::read);
+        } catch (CompletionException e) {
+            obstacles.add("The age of the group offsets is unknown. " + MirrorException.reason(e));
+        }
     }
 
     /// Returns false if a group is behind in a topic whose offsets are older than `ageMaxMs`, or
@@ -90,8 +100,11 @@ final class OffsetsReport {
         return stale.isEmpty();
     }
 
-    void print() {
-        ages.forEach(age -> OffsetsAgeLine.print(age, clock.wallMs(), output));
+    void printAges(Set<String> topics) {
+        if (recorded != null) {
+            OffsetsAge.of(topics, recorded)
+                    .forEach(age -> OffsetsAgeLine.print(age, clock.wallMs(), output));
+        }
     }
 
     private void compareGroups(Selection groups, Set<TopicPartition> partitions) {
@@ -151,15 +164,11 @@ final class OffsetsReport {
 
     private Set<String> staleTopics(Map<String, TopicMirror> mirrors, long ageMaxMs) {
         boolean isFirstCopyDue = mirrors.values().stream().allMatch(this::hasFinishedFirstCopy);
-        Map<String, OffsetsCopy> copies;
-        try {
-            copies = target.call(OffsetsAge::read);
-        } catch (CompletionException e) {
-            obstacles.add("The age of the group offsets is unknown. " + MirrorException.reason(e));
+        Map<String, OffsetsCopy> copies = recorded;
+        if (copies == null) {
             // A busy group is always a little behind, so only a missing offset proves anything.
             return isFirstCopyDue ? topicsLacking : Set.of();
         }
-        ages = OffsetsAge.of(mirrors.keySet(), copies);
         var stale = new TreeSet<>(topicsBehind);
         stale.removeIf(topic ->
                 copies.get(topic) instanceof OffsetsCopy copy

@@ -39,7 +39,8 @@ public final class FinalOffsets {
     private final Map<String, Set<TopicPartition>> copiedLate = new TreeMap<>();
     private Map<String, Map<TopicPartition, Committed>> expiring = Map.of();
     private List<StopWarning> differences = List.of();
-    private List<StopWarning> uncopiedRecords = List.of();
+    private Set<String> writable = Set.of();
+    private StopPoints points = StopPoints.NONE;
 
     public FinalOffsets(
             RemoteCluster source, RemoteCluster target, Selection topics, Selection groups) {
@@ -78,7 +79,9 @@ public final class FinalOffsets {
                         copiedLate
                                 .computeIfAbsent(group, _ -> new TreeSet<>())
                                 .addAll(offsets.keySet()));
-        return OffsetWriter.copy(target, late).thenAccept(OffsetWriter.Outcome::requireComplete);
+        return points.recordLate(target, late)
+                .thenCompose(_ -> OffsetWriter.copy(target, late))
+                .thenAccept(OffsetWriter.Outcome::requireComplete);
     }
 
     /// Restarts the retention of the offsets that the latest [#settle] found.
@@ -89,7 +92,7 @@ public final class FinalOffsets {
 
     /// Returns what the latest [#settle] found.
     public List<StopWarning> warnings() {
-        var warnings = new ArrayList<>(uncopiedRecords);
+        var warnings = new ArrayList<>(describeGrowth());
         copiedLate.forEach((group, copied) -> {
             List<TopicPartition> partitions = List.copyOf(copied);
             String text =
@@ -110,13 +113,14 @@ public final class FinalOffsets {
     private CompletableFuture<GroupComparison> compare(
             Set<String> mirrors, GroupSnapshot from, GroupSnapshot to) {
         return writableTopics(mirrors, from)
-                .thenCompose(writable ->
-                        stopPoints(writable, to)
-                                .thenApply(points -> {
-                                    uncopiedRecords = describeGrowth(writable, points);
-                                    return new GroupComparison(
-                                            from, to, groups, mirrors, writable, points);
-                                }));
+                .thenCompose(found -> {
+                    writable = found;
+                    return stopPoints(to);
+                })
+                .thenApply(found -> {
+                    points = found;
+                    return new GroupComparison(from, to, groups, mirrors, writable, points);
+                });
     }
 
     /// Returns the ordinary topics of the target that are selected, or that a selected group reads
@@ -141,7 +145,7 @@ public final class FinalOffsets {
     }
 
     /// Reads the stop points, if there can be any. Without them, late offsets are only named.
-    private CompletableFuture<StopPoints> stopPoints(Set<String> writable, GroupSnapshot to) {
+    private CompletableFuture<StopPoints> stopPoints(GroupSnapshot to) {
         if (writable.isEmpty()) {
             return completedFuture(StopPoints.NONE);
         }
@@ -156,7 +160,7 @@ public final class FinalOffsets {
                 });
     }
 
-    private static List<StopWarning> describeGrowth(Set<String> writable, StopPoints points) {
+    private List<StopWarning> describeGrowth() {
         var warnings = new ArrayList<StopWarning>();
         points.grown().stream()
                 .filter(partition -> writable.contains(partition.topic()))
@@ -164,10 +168,7 @@ public final class FinalOffsets {
                 .forEach((topic, partitions) -> {
                     List<String> starts =
                             partitions.stream()
-                                    .map(each ->
-                                            each
-                                                    + " from offset "
-                                                    + points.copied().getOrDefault(each, 0L))
+                                    .map(each -> each + " from offset " + points.end(each))
                                     .toList();
                     String text =
                             "has records on the source that were not copied before it became writable: "

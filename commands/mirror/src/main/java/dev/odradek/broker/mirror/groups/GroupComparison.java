@@ -104,13 +104,14 @@ final class GroupComparison {
     /// became writable, as far as it is safe to copy them. Each group is copied whole or not at
     /// all.
     GroupRound lateOffsets() {
-        var late = new GroupRound(new TreeMap<>(), new TreeSet<>(), points.copied());
+        var late = new GroupRound(new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
         for (String group : source.offsets().values().keySet()) {
             List<TopicPartition> behind = behindInWritable(group);
             if (selection.test(group) && !behind.isEmpty() && objection(group, behind) == null) {
                 var offsets = new TreeMap<>(source.of(group));
                 offsets.keySet().retainAll(new TreeSet<>(behind));
                 late.offsets().put(group, offsets);
+                behind.forEach(partition -> late.ends().put(partition, points.end(partition)));
                 if (source.isShareGroup(group)) {
                     late.shareGroups().add(group);
                 }
@@ -132,7 +133,8 @@ final class GroupComparison {
         }
         for (TopicPartition partition : partitions) {
             if (source.of(group).get(partition) instanceof Committed original
-                    && points.objection(partition, original.offset()) instanceof String reason) {
+                    && points.objection(group, partition, original, target.of(group).get(partition))
+                            instanceof String reason) {
                 return reason;
             }
         }

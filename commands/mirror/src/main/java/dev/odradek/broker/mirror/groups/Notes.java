@@ -2,6 +2,7 @@ package dev.odradek.broker.mirror.groups;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.wire.ErrorCode;
@@ -17,6 +18,12 @@ import java.util.concurrent.CompletableFuture;
 /// Reads and writes [MirrorNote]s on the target. A failure is permanent only if a permission is
 /// missing.
 final class Notes {
+    /// A commit becomes one batch of the offsets topic, which must not exceed its size limit.
+    private static final int COMMIT_BYTES_MAX = 256 << 10;
+
+    /// The approximate size of a commit record, without the topic name and the note.
+    private static final int RECORD_BYTES = 100;
+
     private Notes() {}
 
     static CompletableFuture<SortedMap<TopicPartition, String>> read(
@@ -43,16 +50,31 @@ final class Notes {
         if (notes.isEmpty()) {
             return completedFuture(true);
         }
-        var commits = new TreeMap<TopicPartition, Committed>();
-        notes.forEach((partition, note) ->
-                commits.put(partition, new Committed(MirrorNote.NO_OFFSET, note, -1)));
         var reader = new RemoteGroups(target);
-        String group = kind.groupId();
-        // The commit is not forward-only, so that it also repairs a reset of all groups.
         return read(reader, kind)
                 .thenCompose(_ ->
-                        OffsetWriter.commit(
-                                target, reader.coordinator(group), group, commits, List.of()))
+                        Futures.inBatches(
+                                notes.entrySet(),
+                                each ->
+                                        RECORD_BYTES
+                                                + each.getKey().topic().length()
+                                                + each.getValue().length(),
+                                COMMIT_BYTES_MAX,
+                                batch -> commit(target, reader, kind, batch)));
+    }
+
+    /// The commit is not forward-only, so that it also repairs a reset of all groups' offsets.
+    private static CompletableFuture<?> commit(
+            RemoteCluster target,
+            RemoteGroups reader,
+            MirrorNote kind,
+            List<Map.Entry<TopicPartition, String>> notes) {
+        var commits = new TreeMap<TopicPartition, Committed>();
+        for (var note : notes) {
+            commits.put(note.getKey(), new Committed(MirrorNote.NO_OFFSET, note.getValue(), -1));
+        }
+        String group = kind.groupId();
+        return OffsetWriter.commit(target, reader.coordinator(group), group, commits, List.of())
                 .thenAccept(error -> check("write", kind, error));
     }
 

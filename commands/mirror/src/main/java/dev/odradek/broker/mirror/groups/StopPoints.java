@@ -2,89 +2,107 @@ package dev.odradek.broker.mirror.groups;
 
 import dev.odradek.broker.mirror.cluster.LogOffset;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
-import dev.odradek.broker.mirror.cluster.RemoteMetadata;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.MirrorNote;
 import dev.odradek.wire.TopicPartition;
-import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The offsets at which the copies of stopped topics ended. Later offsets mean other records in
-/// each cluster, and nothing in a writable log shows that point, so the stop stores it as
-/// [MirrorNote#STOP]:
-///
-/// ```text
-/// <end offset>:<source topic ID>:<source cluster ID>
-/// ```
-///
-/// @param copied the recorded ends of the topics that the source still has
-/// @param current the source's end offsets of those topics; -1 if unknown
-public record StopPoints(Map<TopicPartition, Long> copied, Map<TopicPartition, Long> current) {
+/// The [StopPoint]s of the source's topics that are already writable on the target. They decide
+/// whether it is still safe to copy an offset.
+public final class StopPoints {
     static final StopPoints NONE = new StopPoints(Map.of(), Map.of());
 
-    private static final Pattern NOTE = Pattern.compile("(\\d{1,18}):([^:]+):(.*)");
+    private final Map<TopicPartition, StopPoint> points;
 
-    /// Records the final `ends` of `mirrors`, except for halted ones, whose records may differ from
-    /// the source's.
+    /// The source's end offsets of those topics; -1 if unknown.
+    private final Map<TopicPartition, Long> sourceEnds;
+
+    private StopPoints(Map<TopicPartition, StopPoint> points, Map<TopicPartition, Long> ends) {
+        this.points = points;
+        this.sourceEnds = ends;
+    }
+
+    /// Records the final `ends` of `mirrors` and the offsets that groups have there. Halted mirrors
+    /// are omitted, because their records may differ from the source's.
     public static CompletableFuture<?> record(
             RemoteCluster target,
             Map<String, TopicMirror> mirrors,
             Map<TopicPartition, Long> ends) {
-        var notes = new TreeMap<TopicPartition, String>();
+        var points = new TreeMap<TopicPartition, StopPoint>();
         ends.forEach((partition, end) -> {
             if (mirrors.get(partition.topic()) instanceof TopicMirror mirror
                     && mirror.haltReason().isEmpty()) {
-                notes.put(
-                        partition,
-                        end + ":" + mirror.sourceTopicId() + ":" + mirror.sourceClusterId());
+                points.put(partition, StopPoint.of(mirror, end));
             }
         });
+        if (points.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return new RemoteGroups(target)
+                .read(Selection.ALL)
+                .thenCompose(groups -> store(target, points, groups.values()));
+    }
+
+    /// Adds offsets that are about to be copied, so that they do not count as changes later.
+    CompletableFuture<?> recordLate(RemoteCluster target, GroupRound late) {
+        var changed = new TreeMap<TopicPartition, StopPoint>();
+        for (var offsets : late.offsets().values()) {
+            offsets.keySet().forEach(each -> changed.compute(each, (_, _) -> points.get(each)));
+        }
+        return store(target, changed, late.offsets());
+    }
+
+    private static CompletableFuture<?> store(
+            RemoteCluster target,
+            Map<TopicPartition, StopPoint> points,
+            Map<String, Map<TopicPartition, Committed>> groups) {
+        groups.forEach((group, offsets) ->
+                offsets.forEach((partition, committed) -> {
+                    if (points.get(partition) instanceof StopPoint point) {
+                        point.addOffset(group, committed.offset());
+                    }
+                }));
+        var notes = new TreeMap<TopicPartition, String>();
+        points.forEach((partition, point) -> notes.put(partition, point.toString()));
         return Notes.write(target, MirrorNote.STOP, notes);
     }
 
     static CompletableFuture<StopPoints> read(RemoteCluster source, RemoteCluster target) {
-        return Notes.read(target, MirrorNote.STOP)
-                .thenCompose(notes -> {
-                    var copied = new TreeMap<TopicPartition, Long>();
-                    notes.forEach((partition, note) ->
-                            copied.compute(
-                                    partition, (_, _) -> end(source.view(), partition, note)));
-                    var topics = copied.keySet().stream().map(TopicPartition::topic).distinct();
-                    return LogOffset.END
-                            .read(source, source.view().partitions(topics.toList()))
-                            .thenApply(ends -> {
-                                ends.errors()
-                                        .keySet()
-                                        .forEach(each -> ends.values().put(each, -1L));
-                                return new StopPoints(copied, ends.values());
-                            });
+        return Notes.read(target, MirrorNote.STOP).thenCompose(notes -> of(source, notes));
+    }
+
+    private static CompletableFuture<StopPoints> of(
+            RemoteCluster source, Map<TopicPartition, String> notes) {
+        var points = new TreeMap<TopicPartition, StopPoint>();
+        notes.forEach((partition, note) -> {
+            if (StopPoint.parse(note) instanceof StopPoint point
+                    && point.isOf(source.view(), partition.topic())) {
+                points.put(partition, point);
+            }
+        });
+        var topics = points.keySet().stream().map(TopicPartition::topic).distinct().toList();
+        return LogOffset.END
+                .read(source, source.view().partitions(topics))
+                .thenApply(ends -> {
+                    ends.errors().keySet().forEach(each -> ends.values().put(each, -1L));
+                    return new StopPoints(points, ends.values());
                 });
     }
 
-    /// Returns null unless the note is about the topic that the source has now.
-    private static @Nullable Long end(
-            RemoteMetadata source, TopicPartition partition, String note) {
-        Matcher fields = NOTE.matcher(note);
-        return fields.matches()
-                        && fields.group(3).equals(source.clusterId())
-                        && source.topics().get(partition.topic())
-                                instanceof RemoteMetadata.Topic topic
-                        && List.of(topic.id().toString(), Uuid.ZERO.toString())
-                                .contains(fields.group(2))
-                ? Long.valueOf(fields.group(1))
-                : null;
+    /// Returns the offset at which the copy of a partition ended, or 0 if none is recorded.
+    long end(TopicPartition partition) {
+        return points.get(partition) instanceof StopPoint point ? point.end() : 0;
     }
 
     /// Returns the partitions in which the source has records that were not copied.
     List<TopicPartition> grown() {
-        return current.entrySet().stream()
-                .filter(end -> end.getValue() > copied.getOrDefault(end.getKey(), 0L))
+        return sourceEnds.entrySet().stream()
+                .filter(each -> each.getValue() > end(each.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -97,22 +115,26 @@ public record StopPoints(Map<TopicPartition, Long> copied, Map<TopicPartition, L
             return "the target lacks records of %s, which may be its output"
                     .formatted(grown.getFirst());
         }
-        return current.containsValue(-1L)
+        return sourceEnds.containsValue(-1L)
                 ? "the source's end of a stopped topic is unknown at the moment"
                 : null;
     }
 
-    /// Returns why this offset of the source may mean another record on the target, or null.
-    @Nullable String objection(TopicPartition partition, long offset) {
-        Long end = copied.get(partition);
-        if (end == null) {
+    /// Returns why the group's offset on the source must not replace `copy`, or null.
+    @Nullable String objection(
+            String group, TopicPartition partition, Committed original, @Nullable Committed copy) {
+        StopPoint point = points.get(partition);
+        if (point == null) {
             return "it is not recorded up to which offset %s is a copy".formatted(partition);
         }
-        if (offset > end) {
-            return "the copy of %s ended at offset %s".formatted(partition, end);
+        if (copy != null && !point.hasOffset(group, copy.offset())) {
+            return "its offset in %s may have been set on the target".formatted(partition);
         }
-        long sourceEnd = current.getOrDefault(partition, -1L);
-        return 0 <= sourceEnd && sourceEnd < end
+        if (original.offset() > point.end()) {
+            return "the copy of %s ended at offset %s".formatted(partition, point.end());
+        }
+        long sourceEnd = sourceEnds.getOrDefault(partition, -1L);
+        return 0 <= sourceEnd && sourceEnd < point.end()
                 ? "the source has lost records of " + partition
                 : null;
     }

@@ -62,6 +62,14 @@ class StandbyCommandsTest {
     }
 
     @Test
+    void describeShowsTheAgeWithoutTheSource() {
+        recordCopy(HOUR_MS, "");
+        source.accepts = _ -> false;
+        assertThat(describe()).isFalse();
+        assertThat(output()).contains("were last copied", "Cannot connect to the source");
+    }
+
+    @Test
     void describeAcceptsAGroupThatIsBrieflyBehind() {
         recordCopy(5_000, "");
         readOn();
