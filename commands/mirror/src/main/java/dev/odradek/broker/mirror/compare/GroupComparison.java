@@ -1,0 +1,217 @@
+package dev.odradek.broker.mirror.compare;
+
+import static dev.odradek.broker.mirror.compare.ComparisonFinding.counted;
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.broker.mirror.cluster.Futures;
+import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.broker.mirror.compare.ComparisonFinding.Kind;
+import dev.odradek.broker.mirror.compare.ComparisonFinding.Subject;
+import dev.odradek.broker.mirror.compare.ComparisonFinding.Verdict;
+import dev.odradek.broker.mirror.compare.ListedGroups.Commit;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Compares the committed offsets of groups in both directions. It always reads the target first,
+/// so that a running copier cannot take a group there past the offsets that were read from the
+/// source.
+final class GroupComparison {
+    /// The groups whose offsets are in memory at once.
+    private static final int GROUPS_PER_BATCH = 200;
+
+    private enum Mismatch {
+        LAGGING(Verdict.LAG, Kind.GROUP_OFFSETS, "is behind on the target"),
+        MOVED(Verdict.NOTE, Kind.GROUP_OFFSETS, "has moved on since the stop"),
+        BEHIND(Verdict.DIFFERENCE, Kind.GROUP_OFFSETS, "would repeat records on the target"),
+        MISSING(Verdict.DIFFERENCE, Kind.GROUP_OFFSETS, "lacks offsets on the target"),
+        AHEAD(Verdict.DIFFERENCE, Kind.GROUP_OFFSETS, "would skip records on the target"),
+        EXTRA(Verdict.DIFFERENCE, Kind.GROUP_OFFSETS, "has offsets only on the target"),
+        METADATA(Verdict.DIFFERENCE, Kind.GROUP_METADATA, "has other metadata on the target");
+
+        private final Verdict verdict;
+        private final Kind kind;
+        private final String text;
+
+        Mismatch(Verdict verdict, Kind kind, String text) {
+            this.verdict = verdict;
+            this.kind = kind;
+            this.text = text;
+        }
+    }
+
+    private final RemoteCluster source;
+    private final RemoteCluster target;
+    private final Map<TopicPartition, CopyState> states;
+    private final Set<String> listed = new TreeSet<>();
+
+    /// @param states the partitions whose offsets are compared
+    GroupComparison(
+            RemoteCluster source, RemoteCluster target, Map<TopicPartition, CopyState> states) {
+        this.source = source;
+        this.target = target;
+        this.states = states;
+    }
+
+    /// Returns all groups that either cluster has listed so far.
+    Set<String> listed() {
+        return listed;
+    }
+
+    /// Compares once, and returns the findings of each selected group that has offsets for the
+    /// partitions, or may have.
+    CompletableFuture<Map<String, List<ComparisonFinding>>> compare(Predicate<String> selection) {
+        return ListedGroups.read(target)
+                .thenCompose(to ->
+                        ListedGroups.read(source)
+                                .thenCompose(from -> compare(from, to, selection)));
+    }
+
+    private CompletableFuture<Map<String, List<ComparisonFinding>>> compare(
+            ListedGroups from, ListedGroups to, Predicate<String> selection) {
+        var ids = new TreeSet<>(from.ids());
+        ids.addAll(to.ids());
+        listed.addAll(ids);
+        listed.addAll(from.shareGroups());
+        ids.removeIf(selection.negate());
+        var findings = new TreeMap<String, List<ComparisonFinding>>();
+        return Futures.inBatches(ids, GROUPS_PER_BATCH, batch -> compare(from, to, batch, findings))
+                .thenApply(_ -> {
+                    for (String id : from.shareGroups()) {
+                        if (selection.test(id)) {
+                            findings.computeIfAbsent(id, _ -> new ArrayList<>()).add(share(id));
+                        }
+                    }
+                    return findings;
+                });
+    }
+
+    private static ComparisonFinding share(String id) {
+        return Subject.group(id)
+                .finding(
+                        Verdict.UNVERIFIED,
+                        Kind.SHARE_GROUP,
+                        "is a share group, whose positions are neither copied nor compared. Set them with kafka-share-groups.sh, and leave it out with --exclude-groups");
+    }
+
+    private CompletableFuture<?> compare(
+            ListedGroups from,
+            ListedGroups to,
+            List<String> ids,
+            Map<String, List<ComparisonFinding>> findings) {
+        return to.offsets(ids)
+                .thenCompose(copies ->
+                        from.offsets(ids)
+                                .thenAccept(originals -> {
+                                    for (String id : ids) {
+                                        findings.compute(
+                                                id, (_, _) -> compare(id, originals, copies));
+                                    }
+                                }));
+    }
+
+    /// Returns null if the group has no offsets for the partitions.
+    private @Nullable List<ComparisonFinding> compare(
+            String id,
+            Results<String, Map<TopicPartition, Commit>> originals,
+            Results<String, Map<TopicPartition, Commit>> copies) {
+        var findings = new ArrayList<ComparisonFinding>();
+        addUnreadable(id, source, originals.errors().get(id), findings);
+        addUnreadable(id, target, copies.errors().get(id), findings);
+        if (!findings.isEmpty()) {
+            return findings;
+        }
+        Map<TopicPartition, Commit> from = originals.values().getOrDefault(id, Map.of());
+        Map<TopicPartition, Commit> to = copies.values().getOrDefault(id, Map.of());
+        var partitions = new TreeSet<>(from.keySet());
+        partitions.addAll(to.keySet());
+        partitions.retainAll(states.keySet());
+        var mismatches = new EnumMap<Mismatch, List<TopicPartition>>(Mismatch.class);
+        for (TopicPartition each : partitions) {
+            CopyState state = requireNonNull(states.get(each));
+            if (mismatch(state, from.get(each), to.get(each)) instanceof Mismatch found) {
+                mismatches.computeIfAbsent(found, _ -> new ArrayList<>()).add(each);
+            }
+        }
+        mismatches.forEach((mismatch, all) -> findings.add(finding(id, mismatch, all, from, to)));
+        return partitions.isEmpty() ? null : findings;
+    }
+
+    private static void addUnreadable(
+            String id,
+            RemoteCluster cluster,
+            Results.@Nullable Failure error,
+            List<ComparisonFinding> findings) {
+        if (error != null) {
+            String detail =
+                    "was not compared. Cannot read its offsets on the %s: %s"
+                            .formatted(cluster, error);
+            findings.add(
+                    Subject.group(id)
+                            .finding(Verdict.UNVERIFIED, Kind.GROUP_OFFSETS, detail)
+                            .retriable(error.code() != ErrorCode.GROUP_AUTHORIZATION_FAILED));
+        }
+    }
+
+    private static @Nullable Mismatch mismatch(
+            CopyState state, @Nullable Commit original, @Nullable Commit copy) {
+        boolean isWritable = state == CopyState.WRITABLE;
+        if (original == null) {
+            return isWritable ? null : Mismatch.EXTRA;
+        }
+        if (copy == null || copy.offset() < original.offset()) {
+            if (state == CopyState.FOLLOWING) {
+                return Mismatch.LAGGING;
+            }
+            return copy == null ? Mismatch.MISSING : Mismatch.BEHIND;
+        }
+        if (copy.offset() > original.offset()) {
+            return isWritable ? Mismatch.MOVED : Mismatch.AHEAD;
+        }
+        if (copy.metadata().equals(original.metadata())) {
+            return null;
+        }
+        // Only a consumer commits a leader epoch.
+        return isWritable && copy.leaderEpoch() >= 0 ? Mismatch.MOVED : Mismatch.METADATA;
+    }
+
+    private static ComparisonFinding finding(
+            String id,
+            Mismatch mismatch,
+            List<TopicPartition> partitions,
+            Map<TopicPartition, Commit> from,
+            Map<TopicPartition, Commit> to) {
+        String detail = mismatch.text;
+        if (mismatch.verdict.isFailure()) {
+            TopicPartition first = partitions.getFirst();
+            detail +=
+                    ", in %s. In %s it has %s on the target, and %s on the source"
+                            .formatted(
+                                    counted(partitions.size(), "partition"),
+                                    first,
+                                    describe(to.get(first)),
+                                    describe(from.get(first)));
+        }
+        // A broker omits a group while its coordinator changes, and the copier may be about to
+        // commit new metadata.
+        boolean mayClear = mismatch != Mismatch.AHEAD && mismatch != Mismatch.BEHIND;
+        return Subject.group(id)
+                .finding(mismatch.verdict, mismatch.kind, detail)
+                .affecting(partitions.size(), List.of())
+                .retriable(mayClear);
+    }
+
+    private static String describe(@Nullable Commit commit) {
+        return commit == null ? "no offset" : "offset " + commit.offset();
+    }
+}
