@@ -24,9 +24,13 @@ final class MirrorOptions {
         CHECK,
         RUN,
         DESCRIBE,
+        COMPARE,
         ACLS,
         STOP
     }
+
+    private static final String FACTOR_HELP =
+            "for new mirrors; the default is the source's, as far as the target allows";
 
     private final Namespace values;
 
@@ -51,10 +55,14 @@ final class MirrorOptions {
                 .required(true)
                 .help("the target's client properties");
         flag(parser, "--json", "prints one JSON object per line");
-        selection(command(parser, Command.CHECK, "reports what would prevent mirroring"), true);
+
+        Subparser check = command(parser, Command.CHECK, "reports what would prevent mirroring");
+        selection(check, true);
+        replicationFactor(check).help(FACTOR_HELP);
 
         Subparser run = command(parser, Command.RUN, "copies until it is ended");
         selection(run, true);
+        replicationFactor(run).help(FACTOR_HELP);
         number(run, "--rate", 0).metavar("BYTES").help("limits the bytes per second");
         run.addArgument("--metrics")
                 .type(MirrorOptions::address)
@@ -62,6 +70,19 @@ final class MirrorOptions {
                 .help("serves /metrics; an empty host means all interfaces");
 
         selection(command(parser, Command.DESCRIBE, "shows stages, lag and obstacles"), false);
+
+        Subparser compare =
+                command(parser, Command.COMPARE, "reads both clusters, and reports differences");
+        selection(compare, false);
+        flag(compare, "--quick", "only samples the records, and compares no groups");
+        replicationFactor(compare).help("accepts this factor although the source's is higher");
+        number(compare, "--rate", 0)
+                .metavar("BYTES")
+                .help("limits the bytes per second from each cluster");
+        number(compare, "--timeout-ms", 30_000)
+                .metavar("MS")
+                .help("how long a failed read is retried; the default is 30000");
+
         Subparser acls = command(parser, Command.ACLS, "adds the ACLs that the target lacks");
         flag(acls, "--dry-run", "only lists them");
 
@@ -101,6 +122,13 @@ final class MirrorOptions {
                 .type(Long.class)
                 .choices(Arguments.range(1L, Long.MAX_VALUE / 2))
                 .setDefault(byDefault);
+    }
+
+    private static Argument replicationFactor(Subparser command) {
+        return command.addArgument("--replication-factor")
+                .type(Short.class)
+                .choices(Arguments.range((short) 1, Short.MAX_VALUE))
+                .metavar("N");
     }
 
     private static Argument names(Subparser command, String name) {
@@ -157,7 +185,12 @@ final class MirrorOptions {
                 requireNonNullElse(values.getList("exclude_" + kind), List.of()));
     }
 
-    /// Returns the limit of the copy rate, or 0 for no limit.
+    /// Returns null if mirrors should have the factor of their source.
+    @Nullable Short replicationFactor() {
+        return values.get("replication_factor");
+    }
+
+    /// Returns the limit of the rate, or 0 for no limit.
     long bytesPerSecond() {
         return values.getLong("rate");
     }
@@ -176,6 +209,10 @@ final class MirrorOptions {
 
     boolean isNow() {
         return isSet("now");
+    }
+
+    boolean isQuick() {
+        return isSet("quick");
     }
 
     boolean isDryRun() {

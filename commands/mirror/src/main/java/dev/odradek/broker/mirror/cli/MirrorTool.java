@@ -101,6 +101,7 @@ public final class MirrorTool {
             case DESCRIBE ->
                     new DescribeCommand(source, target, clock, output)
                             .run(options.topics(), options.groups());
+            case COMPARE -> new CompareCommand(source, target, options, clock, output).run();
             case ACLS -> new AclsCommand(source, target, output).run(options.isDryRun());
             case STOP -> new StopCommand(source, target, output).run(options, clock);
         };
