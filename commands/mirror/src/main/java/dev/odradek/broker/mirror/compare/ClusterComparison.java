@@ -127,7 +127,7 @@ public final class ClusterComparison {
 
     private CompletableFuture<?> compare(
             Collection<ComparedTopic> topics, @Nullable Selection groups) {
-        var states = new HashMap<TopicPartition, CopyState>();
+        var states = new HashMap<TopicPartition, TargetState>();
         var ranges = new ArrayList<ComparedRange>();
         for (ComparedTopic topic : topics) {
             topic.findings.forEach(onFinding);
@@ -145,8 +145,8 @@ public final class ClusterComparison {
     }
 
     private CompletableFuture<?> compareGroups(
-            Selection groups, Map<TopicPartition, CopyState> states) {
-        var comparison = new GroupComparison(source, target, states);
+            Selection groups, Map<TopicPartition, TargetState> states) {
+        var comparison = new CommitComparison(source, target, states);
         var settling =
                 new Settling<List<ComparisonFinding>>(
                         retry, findings -> findings, ids -> comparison.compare(ids::contains));

@@ -10,9 +10,9 @@ record ComparedRange(
         TopicPartition partition,
         long from,
         long until,
-        CopyState state,
+        TargetState state,
         boolean isCompacted,
-        int batchBytesMax) {
+        long batchBytesMax) {
     long size() {
         return Math.max(0, until - from);
     }

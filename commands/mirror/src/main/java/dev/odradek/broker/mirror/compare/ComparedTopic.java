@@ -18,13 +18,18 @@ final class ComparedTopic {
     /// The offsets of the partitions whose bounds could be read.
     final List<ComparedRange> ranges = new ArrayList<>();
 
-    CopyState state = CopyState.WRITABLE;
+    TargetState state = TargetState.WRITABLE;
 
     ComparedTopic(String name) {
         this.subject = Subject.topic(name);
     }
 
-    void add(Verdict verdict, Kind kind, String detail, long count) {
+    boolean isLagging() {
+        return findings.stream()
+                .anyMatch(each -> each.verdict() == Verdict.LAG && each.kind() == Kind.LOG_END);
+    }
+
+    void addCounted(Verdict verdict, Kind kind, String detail, long count) {
         findings.add(subject.finding(verdict, kind, detail).affecting(count, List.of()));
     }
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// that decide which records it accepts and keeps.
 record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target) {
     private static final String MIN_ISR = "min.insync.replicas";
+    private static final String TOMBSTONE_RETENTION = "delete.retention.ms";
     private static final String TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
     private static final List<String> TIMESTAMP_BOUNDS =
             List.of("message.timestamp.before.max.ms", "message.timestamp.after.max.ms");
@@ -32,7 +33,7 @@ record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target)
                     "cleanup.policy",
                     "retention.ms",
                     "retention.bytes",
-                    "delete.retention.ms",
+                    TOMBSTONE_RETENTION,
                     "min.compaction.lag.ms",
                     "max.compaction.lag.ms",
                     "message.timestamp.type",
@@ -44,7 +45,8 @@ record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target)
                     "(odradek|remote|local|internal)\\..*|.*\\.throttled\\.replicas"
                             + "|min\\.insync\\.replicas|unclean\\.leader\\.election\\.enable");
 
-    List<ComparisonFinding> compareValues() {
+    /// @param isLagging whether the topic is a mirror that has yet to catch up
+    List<ComparisonFinding> compareValues(boolean isLagging) {
         Map<String, String> wanted = effective(source);
         Map<String, String> actual = effective(target);
         // Kafka 3.6 replaced one limit with two (KIP-937).
@@ -60,10 +62,18 @@ record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target)
         for (String name : names) {
             if (wanted.get(name) instanceof String value
                     && compare(name, value, actual.get(name)) instanceof ComparisonFinding found) {
-                findings.add(found);
+                findings.add(isLagging && isDeferred(name, found) ? found.as(Verdict.LAG) : found);
             }
         }
         return findings;
+    }
+
+    /// Whether a mirror keeps a lower `delete.retention.ms` until it has caught up, as a reminder
+    /// that tombstones may have expired sooner.
+    private boolean isDeferred(String name, ComparisonFinding finding) {
+        return name.equals(TOMBSTONE_RETENTION)
+                && finding.verdict() == Verdict.DIFFERENCE
+                && number(target, name) < number(source, name);
     }
 
     /// Returns the values with the size limit that a mirror will have after its stop.
@@ -96,7 +106,7 @@ record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target)
         String detail =
                 "has %s=%s on the target, but %s on the source".formatted(name, actual, wanted);
         return topic.finding(Verdict.DIFFERENCE, Kind.CONFIG, detail)
-                .retriable(CopyState.of(target.mirror()) == CopyState.FOLLOWING);
+                .retriable(TargetState.of(target.mirror()) == TargetState.FOLLOWING);
     }
 
     private ComparisonFinding note(String format, String name, String value) {
@@ -123,8 +133,8 @@ record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target)
                             targetFactor >= factorMax,
                             "Add replicas with kafka-reassign-partitions.sh, or accept the factor with --replication-factor"));
         }
-        int wanted = Math.min(number(source, MIN_ISR), sourceFactor);
-        int actual = number(target, MIN_ISR);
+        long wanted = Math.min(number(source, MIN_ISR), sourceFactor);
+        long actual = number(target, MIN_ISR);
         if (actual > 0 && actual < wanted) {
             findings.add(
                     weaker(
@@ -151,14 +161,14 @@ record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target)
         return configs.values().getOrDefault("cleanup.policy", "").contains("compact");
     }
 
-    int batchBytesMax() {
+    long batchBytesMax() {
         return number(source, TopicMirror.SIZE_LIMIT);
     }
 
     /// Returns 0 if the config is absent or not a number.
-    private static int number(TopicConfigs configs, String name) {
+    private static long number(TopicConfigs configs, String name) {
         try {
-            return Integer.parseInt(configs.values().getOrDefault(name, "0"));
+            return Long.parseLong(configs.values().getOrDefault(name, "0"));
         } catch (NumberFormatException _) {
             return 0;
         }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///   superseded or aborted.
 /// - Neither cluster has a value: each has a tombstone as the latest committed record, or none.
 /// - Either cluster has committed a record after the compared range.
+/// - The source has no value, and the mirror has a tombstone whose marker is not copied yet.
 ///
 /// The age of an absent tombstone is not tested, because producers choose timestamps, and
 /// `delete.retention.ms` may have been lower.
@@ -100,13 +101,16 @@ final class KeyComparison {
                 return inTarget > inSource ? Cause.EXTRA : null;
             }
             if (!isLive) {
-                return Cause.DELETED_KEY;
+                boolean awaitsMarker =
+                        range.state() == TargetState.FOLLOWING
+                                && target.hasUncommittedTombstone(key);
+                return awaitsMarker ? null : Cause.DELETED_KEY;
             }
             if (inTarget > inSource) {
                 return Cause.EXTRA;
             }
             boolean mayBeDeletedSince =
-                    range.state() == CopyState.WRITABLE
+                    range.state() == TargetState.WRITABLE
                             && inTarget < 0
                             && target.hasGapsAfterRange();
             return mayBeDeletedSince ? Cause.DELETED_AFTER_STOP : Cause.MISSING;

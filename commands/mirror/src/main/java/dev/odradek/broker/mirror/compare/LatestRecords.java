@@ -51,10 +51,7 @@ final class LatestRecords {
 
     CompletableFuture<LatestRecords> read() {
         return AsyncLoop.runWhile(this::readFetched, () -> cursor.fetch(plan.fetchBytes()))
-                .whenComplete((_, _) -> {
-                    cursor.close();
-                    uncommitted.clear();
-                })
+                .whenComplete((_, _) -> cursor.close())
                 .thenApply(_ -> this);
     }
 
@@ -141,6 +138,13 @@ final class LatestRecords {
     /// Whether a record of the key was committed after the range.
     boolean hasChangedAfterRange(int key) {
         return entries[key] == AFTER_RANGE;
+    }
+
+    /// Whether an open transaction has a tombstone for the key.
+    boolean hasUncommittedTombstone(int key) {
+        return uncommitted.values().stream()
+                .map(written -> written.get(key))
+                .anyMatch(entry -> entry != null && entry % 2 == 1);
     }
 
     /// Returns the offset of the key's latest record, or -1 if it has none from `floor` on.

@@ -153,7 +153,7 @@ final class LogMerge {
         if (hasMarkerInSource) {
             // The source may end a transaction after the stop, at an offset that the target has
             // used for a record of its own.
-            if (range.state() != CopyState.WRITABLE) {
+            if (range.state() != TargetState.WRITABLE) {
                 differences.add(Cause.EXTRA, offset);
             }
         } else if (target.record().hasKey()) {

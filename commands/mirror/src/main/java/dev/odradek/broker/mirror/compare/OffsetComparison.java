@@ -94,7 +94,7 @@ final class OffsetComparison {
             if (from == null || to == null) {
                 continue;
             }
-            if (to.end < from.end && topic.state == CopyState.FOLLOWING) {
+            if (to.end < from.end && topic.state == TargetState.FOLLOWING) {
                 lagging++;
                 lagOffsets += Math.max(0, from.end - Math.max(to.end, from.start));
             } else {
@@ -119,11 +119,11 @@ final class OffsetComparison {
                     "is %s behind on the target, in %s"
                             .formatted(
                                     counted(lagOffsets, "offset"), counted(lagging, "partition"));
-            topic.add(Verdict.LAG, Kind.LOG_END, detail, lagOffsets);
+            topic.addCounted(Verdict.LAG, Kind.LOG_END, detail, lagOffsets);
         }
         if (untrimmed > 0) {
-            topic.add(
-                    topic.state == CopyState.FOLLOWING ? Verdict.LAG : Verdict.NOTE,
+            topic.addCounted(
+                    topic.state == TargetState.FOLLOWING ? Verdict.LAG : Verdict.NOTE,
                     Kind.LOG_START,
                     "still has old records on the target that the source has deleted",
                     untrimmed);
@@ -144,7 +144,7 @@ final class OffsetComparison {
                                     detail + ", and is no longer copied"),
                             to.end,
                             from.end));
-        } else if (to.end > from.end && topic.state != CopyState.WRITABLE) {
+        } else if (to.end > from.end && topic.state != TargetState.WRITABLE) {
             // Before Kafka 2.2, a new leader can report a lower end for a moment.
             topic.findings.add(
                     between(
@@ -162,7 +162,8 @@ final class OffsetComparison {
             String detail =
                     "starts at offset %s on the target, but at %s on the source"
                             .formatted(to.start, from.start);
-            Verdict verdict = topic.state == CopyState.WRITABLE ? Verdict.NOTE : Verdict.DIFFERENCE;
+            Verdict verdict =
+                    topic.state == TargetState.WRITABLE ? Verdict.NOTE : Verdict.DIFFERENCE;
             topic.findings.add(
                     between(
                                     partition.finding(verdict, Kind.LOG_START, detail),

@@ -66,8 +66,11 @@ final class TopicSurvey {
                 .thenCompose(to -> read(source).thenAccept(from -> compare(from, to)))
                 .thenCompose(_ -> offsets.read(partitions()))
                 .thenApply(_ -> {
-                    comparable.forEach((name, configs) ->
-                            offsets.compare(requireNonNull(topics.get(name)), configs));
+                    comparable.forEach((name, configs) -> {
+                        ComparedTopic topic = requireNonNull(topics.get(name));
+                        offsets.compare(topic, configs);
+                        topic.findings.addAll(configs.compareValues(topic.isLagging()));
+                    });
                     return topics;
                 });
     }
@@ -121,7 +124,7 @@ final class TopicSurvey {
                         "is missing on the target, or the user may not describe it. Copy it with 'run', or leave it out with --exclude-topics",
                         true);
             } else if (configsOf(topic, to) instanceof TopicConfigs copy) {
-                topic.state = CopyState.of(copy.mirror());
+                topic.state = TargetState.of(copy.mirror());
                 if (hasSource(topic, from, copy.mirror())
                         && configsOf(topic, from) instanceof TopicConfigs original) {
                     compare(topic, from, to, new ConfigComparison(topic.subject, original, copy));
@@ -193,18 +196,17 @@ final class TopicSurvey {
         int wanted = from.view.partitionCount(name);
         int actual = to.view.partitionCount(name);
         if (actual != wanted) {
-            boolean hasGrownSinceStop = actual > wanted && topic.state == CopyState.WRITABLE;
+            boolean hasGrownSinceStop = actual > wanted && topic.state == TargetState.WRITABLE;
             topic.add(
                     hasGrownSinceStop ? Verdict.NOTE : Verdict.DIFFERENCE,
                     Kind.PARTITION_COUNT,
                     "has %s on the target, but %s on the source"
                             .formatted(counted(actual, "partition"), wanted),
-                    actual > wanted || topic.state == CopyState.FOLLOWING);
+                    actual > wanted || topic.state == TargetState.FOLLOWING);
         }
         for (int index = 0; index < Math.min(wanted, actual); index++) {
             topic.partitions.add(new TopicPartition(name, index));
         }
-        topic.findings.addAll(configs.compareValues());
         if (from.factors.get(name) instanceof Integer original
                 && to.factors.get(name) instanceof Integer copy) {
             int brokers = to.view.brokers().size();

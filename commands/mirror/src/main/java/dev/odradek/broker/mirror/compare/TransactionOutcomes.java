@@ -71,10 +71,10 @@ final class TransactionOutcomes {
     /// Returns the records whose outcomes differ, including those whose transaction has ended in
     /// only one cluster. A writable target is an exception: its own abort markers need not be at
     /// the offsets of the source's, and neither cluster shows the records to a consumer.
-    OffsetRanges finish(CopyState state) {
+    OffsetRanges finish(TargetState state) {
         open.forEach((states, span) -> {
             long ended = Math.min(states.source, states.target);
-            if (ended == COMMITTED || (ended == ABORTED && state != CopyState.WRITABLE)) {
+            if (ended == COMMITTED || (ended == ABORTED && state != TargetState.WRITABLE)) {
                 differing.add(span.first, span.last, span.records);
             }
         });

@@ -104,6 +104,17 @@ class ComparedKeysTest extends MirroredPair {
     }
 
     @Test
+    void acceptsAnExpiredTombstoneWhoseMarkerIsNotCopiedYet() {
+        original.append("a=1");
+        original.appendAs(1, "a");
+        copy.copy(original);
+        original.control(Type.COMMIT, 1);
+        original.remove(0, 1);
+
+        assertThat(compare()).containsExactly("lag log-end");
+    }
+
+    @Test
     void acceptsSuccessorsThatAreWrittenMeanwhile() {
         mirrored("a=1");
         mirrored("b=1");

@@ -170,6 +170,17 @@ class ComparedTopicsTest extends MirroredPair {
     }
 
     @Test
+    void reportsARaisedTombstoneRetentionAsLagUntilTheMirrorHasCaughtUp() {
+        original.append("a=1");
+        sourceTopic.overrides.put("delete.retention.ms", "9000");
+        targetTopic.overrides.put("delete.retention.ms", "1000");
+
+        assertThat(compare()).containsExactly("lag log-end", "lag config");
+        copy.copy(original);
+        assertThat(compare()).containsExactly("difference config");
+    }
+
+    @Test
     void acceptsLocalConfigsAndOtherSpellings() {
         source.defaults.put("segment.bytes", "2000000");
         target.defaults.put("segment.bytes", "3000000");

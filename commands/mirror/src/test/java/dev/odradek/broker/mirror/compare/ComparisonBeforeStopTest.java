@@ -112,7 +112,7 @@ class ComparisonBeforeStopTest extends MirroredPair {
         sourceTopic.overrides.put("retention.ms", "5");
 
         assertThatThrownBy(beforeStop()::requireEqual)
-                .hasMessageContaining("retention.ms")
+                .hasMessageStartingWith("Topic orders is 1 offset behind")
                 .hasMessageEndingWith("Run 'compare --quick' to list this and 1 more")
                 .matches(MirrorException::isRetriable);
     }
@@ -139,7 +139,7 @@ class ComparisonBeforeStopTest extends MirroredPair {
 
         assertThat(result.failures()).isEmpty();
         assertThat(summaries(result.notes()))
-                .containsExactly("note config", "note replication", "note log-start [0]");
+                .containsExactly("note replication", "note log-start [0]", "note config");
     }
 
     @Test

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Compares the committed offsets of groups in both directions. It always reads the target first,
 /// so that a running copier cannot take a group there past the offsets that were read from the
 /// source.
-final class GroupComparison {
+final class CommitComparison {
     /// The groups whose offsets are in memory at once.
     private static final int GROUPS_PER_BATCH = 200;
 
@@ -52,12 +52,12 @@ final class GroupComparison {
 
     private final RemoteCluster source;
     private final RemoteCluster target;
-    private final Map<TopicPartition, CopyState> states;
+    private final Map<TopicPartition, TargetState> states;
     private final Set<String> listed = new TreeSet<>();
 
     /// @param states the partitions whose offsets are compared
-    GroupComparison(
-            RemoteCluster source, RemoteCluster target, Map<TopicPartition, CopyState> states) {
+    CommitComparison(
+            RemoteCluster source, RemoteCluster target, Map<TopicPartition, TargetState> states) {
         this.source = source;
         this.target = target;
         this.states = states;
@@ -138,7 +138,7 @@ final class GroupComparison {
         partitions.retainAll(states.keySet());
         var mismatches = new EnumMap<Mismatch, List<TopicPartition>>(Mismatch.class);
         for (TopicPartition each : partitions) {
-            CopyState state = requireNonNull(states.get(each));
+            TargetState state = requireNonNull(states.get(each));
             if (mismatch(state, from.get(each), to.get(each)) instanceof Mismatch found) {
                 mismatches.computeIfAbsent(found, _ -> new ArrayList<>()).add(each);
             }
@@ -164,13 +164,13 @@ final class GroupComparison {
     }
 
     private static @Nullable Mismatch mismatch(
-            CopyState state, @Nullable Commit original, @Nullable Commit copy) {
-        boolean isWritable = state == CopyState.WRITABLE;
+            TargetState state, @Nullable Commit original, @Nullable Commit copy) {
+        boolean isWritable = state == TargetState.WRITABLE;
         if (original == null) {
             return isWritable ? null : Mismatch.EXTRA;
         }
         if (copy == null || copy.offset() < original.offset()) {
-            if (state == CopyState.FOLLOWING) {
+            if (state == TargetState.FOLLOWING) {
                 return Mismatch.LAGGING;
             }
             return copy == null ? Mismatch.MISSING : Mismatch.BEHIND;

@@ -4,7 +4,7 @@ import dev.odradek.metadata.TopicMirror;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a target topic, which decides what may differ from the source.
-enum CopyState {
+enum TargetState {
     /// A mirror that can catch up, so it may be behind.
     FOLLOWING,
     /// A halted or closing mirror, which nothing writes to.
@@ -12,7 +12,7 @@ enum CopyState {
     /// An ordinary topic, which may have records and group offsets of its own.
     WRITABLE;
 
-    static CopyState of(@Nullable TopicMirror mirror) {
+    static TargetState of(@Nullable TopicMirror mirror) {
         if (mirror == null) {
             return WRITABLE;
         }
