@@ -77,7 +77,7 @@ final class CompareCommand {
             if (isDone) {
                 return printSummary(result.join());
             }
-            printProgress(report.progress, clock.monotonicMs() - startMs);
+            printProgress(report.progress, clock.monotonicMs() - startMs, output);
         }
     }
 
@@ -159,7 +159,7 @@ final class CompareCommand {
         }
     }
 
-    private void printProgress(ComparisonProgress progress, long elapsedMs) {
+    static void printProgress(ComparisonProgress progress, long elapsedMs, Output output) {
         long percent =
                 (long) (100.0 * progress.finishedOffsets() / Math.max(1, progress.offsets()));
         long rate = Math.round(1e3 * progress.readBytes() / Math.max(1, elapsedMs));

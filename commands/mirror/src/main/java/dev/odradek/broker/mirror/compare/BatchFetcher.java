@@ -162,8 +162,7 @@ final class BatchFetcher implements AutoCloseable {
             return AsyncLoop.after(cluster.loop(), Math.max(leader.throttledUntilMs, nowMs) - nowMs)
                     .thenCompose(_ ->
                             leader.connections.send(
-                                    request(), outcome -> onOutcome(leader, outcome)))
-                    .thenCompose(chunk -> chunk);
+                                    request(), outcome -> onOutcome(leader, outcome)));
         }
 
         private FetchRequest request() {

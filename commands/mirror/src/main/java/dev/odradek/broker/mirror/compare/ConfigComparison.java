@@ -114,9 +114,10 @@ record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target)
     }
 
     private static boolean areEqual(@Nullable Object first, @Nullable Object second) {
-        return first instanceof List<?> one && second instanceof List<?> other
-                ? Set.copyOf(one).equals(Set.copyOf(other))
-                : first != null && first.equals(second);
+        if (first instanceof List<?> one && second instanceof List<?> other) {
+            return Set.copyOf(one).equals(Set.copyOf(other));
+        }
+        return first != null && first.equals(second);
     }
 
     /// Reports a copy that is less durable than its source. That is only a note if the target

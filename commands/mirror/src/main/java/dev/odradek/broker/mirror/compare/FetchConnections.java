@@ -48,11 +48,12 @@ final class FetchConnections implements AutoCloseable {
 
     /// @param reader called while the records of the response are valid
     <T> CompletableFuture<T> send(
-            FetchRequest request, Function<PeerOutcome<FetchResponse>, T> reader) {
+            FetchRequest request,
+            Function<PeerOutcome<FetchResponse>, CompletableFuture<T>> reader) {
         Connection connection = leastBusy();
         connection.inFlight++;
         var arrived = new CompletableFuture<PeerOutcome<FetchResponse>>();
-        CompletableFuture<T> result = arrived.thenApply(reader);
+        CompletableFuture<T> result = arrived.thenCompose(reader);
         connection.channel.send(
                 Apis.FETCH,
                 _ -> request,

@@ -55,6 +55,11 @@ final class OffsetRanges {
         return ranges.isEmpty();
     }
 
+    /// Returns the lowest offset. There must be one.
+    long first() {
+        return ranges.getFirst().first();
+    }
+
     long count() {
         return count;
     }

@@ -105,14 +105,19 @@ final class PartitionComparison {
                         position < part.until() ? completedFuture(true) : compareKeys(part, keys));
     }
 
-    /// Compares differing transactions of a compacted partition again, because a cleaner may have
-    /// removed a transaction between the reads of its records and of its marker.
+    /// Compares differing transactions of a compacted partition again until the first of them stays
+    /// the same, because a cleaner may have removed a transaction between the reads of its records
+    /// and of its marker.
     private CompletableFuture<OffsetRanges> confirmOutcomes(OffsetRanges outcomes) {
         if (outcomes.isEmpty() || !range.isCompacted()) {
             return completedFuture(outcomes);
         }
-        ComparedRange rest = range.startingAt(outcomes.ranges().getFirst().first());
-        return mergeAgain(rest, new KeyHashes(Long.MAX_VALUE, 1));
+        long first = outcomes.first();
+        return mergeAgain(range.startingAt(first), new KeyHashes(Long.MAX_VALUE, 1))
+                .thenCompose(again ->
+                        again.isEmpty() || again.first() == first
+                                ? completedFuture(again)
+                                : confirmOutcomes(again));
     }
 
     private CompletableFuture<OffsetRanges> mergeAgain(ComparedRange part, KeyHashes keys) {

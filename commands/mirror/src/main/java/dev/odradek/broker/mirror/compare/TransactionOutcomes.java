@@ -1,5 +1,7 @@
 package dev.odradek.broker.mirror.compare;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -55,7 +57,7 @@ final class TransactionOutcomes {
         for (States before : new ArrayList<>(open.keySet())) {
             States after = change.apply(before);
             if (!after.equals(before)) {
-                add(after, open.remove(before));
+                add(after, requireNonNull(open.remove(before)));
             }
         }
     }

@@ -147,12 +147,15 @@ class ComparedKeysTest extends MirroredPair {
     }
 
     @Test
-    void acceptsATransactionThatIsRemovedWhileItsLogIsRead() {
+    void acceptsTransactionsThatAreRemovedWhileTheirLogIsRead() {
         original.appendAs(1, "a=1");
         original.control(Type.COMMIT, 1);
-        mirrored("a=2");
+        original.appendAs(2, "a=2");
+        original.control(Type.COMMIT, 2);
+        mirrored("a=3");
         source.batchesPerFetch = 1;
-        source.afterFetch = (_, _) -> original.remove(0, 1);
+        // The first merge takes four fetches. Each merge loses the marker of its first record.
+        source.afterFetch = (_, _) -> original.remove(0, source.fetches < 5 ? 1 : 3);
 
         assertThat(compare()).isEmpty();
     }

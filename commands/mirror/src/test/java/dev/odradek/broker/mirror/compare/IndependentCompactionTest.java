@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// Compares random histories in which both clusters compact on their own.
 class IndependentCompactionTest {
+    private static final int FIRST_SEED = Integer.getInteger("seed", 0);
     private static final int SEEDS = Integer.getInteger("seeds", 300);
 
     @Test
@@ -53,7 +54,7 @@ class IndependentCompactionTest {
     }
 
     private static void forEachSeed(Consumer<History> test) {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             try {
                 test.accept(new History(seed));
             } catch (AssertionError | RuntimeException e) {

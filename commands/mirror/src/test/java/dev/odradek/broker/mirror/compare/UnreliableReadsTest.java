@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Brokers that withhold records, throttle, or fail.
@@ -130,6 +131,37 @@ class UnreliableReadsTest extends MirroredPair {
 
         assertThat(compare()).containsExactly("unverified records");
         assertThat(messages().getFirst()).contains("log ends at offset 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OFFSET_OUT_OF_RANGE, The leader no longer has that offset",
+        "KAFKA_STORAGE_ERROR, The leader returned KAFKA_STORAGE_ERROR"
+    })
+    void reportsAnErrorThatPersists(ErrorCode error, String reason) {
+        mirrored("a=1");
+        target.afterFetch = (_, response) -> data(response).errorCode(error.code());
+
+        assertThat(compare()).containsExactly("unverified records");
+        assertThat(messages().getFirst()).endsWith("offset 0 on the target. " + reason);
+    }
+
+    @Test
+    void reportsAResponseWithoutThePartition() {
+        mirrored("a=1");
+        source.afterFetch = (_, response) -> response.responses(List.of());
+
+        assertThat(compare()).containsExactly("unverified records");
+        assertThat(messages().getFirst()).contains("The response omits the partition");
+    }
+
+    @Test
+    void reportsAPartitionThatLosesItsLeaderMeanwhile() {
+        mirrored("a=1");
+        source.beforeFetch = () -> sourceTopic.leader = -1;
+
+        assertThat(compare()).containsExactly("unverified records");
+        assertThat(messages().getFirst()).endsWith("The partition has no leader");
     }
 
     @Test
