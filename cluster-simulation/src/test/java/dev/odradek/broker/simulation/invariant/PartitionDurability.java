@@ -275,7 +275,7 @@ public final class PartitionDurability {
         }
         int replacedEpoch = lineage.newest() instanceof Lineage.Term newest ? newest.epoch : -1;
         boolean isUnclean = hasBetween(uncleanEpochs, Math.min(replacedEpoch, epoch - 1), epoch);
-        long mayLoseFrom = isUnclean ? 0 : exposure.mayLoseFrom(unreachableReplicas());
+        long mayLoseFrom = isUnclean ? 0 : exposure.mayLoseFrom(unreachableReplicas(node.id));
         Lineage.Loss loss =
                 lineage.begin(
                         epoch,
@@ -336,12 +336,13 @@ public final class PartitionDurability {
         }
     }
 
-    private List<Integer> unreachableReplicas() {
+    /// The leader is reachable, even if the metadata does not show its new directory yet.
+    private List<Integer> unreachableReplicas(int leaderId) {
         PartitionRegistration partition = registration;
         return partition == null
                 ? List.of()
                 : partition.replicas().stream()
-                        .filter(id -> !Replicas.isOnline(image, partition, id))
+                        .filter(id -> id != leaderId && !Replicas.isOnline(image, partition, id))
                         .toList();
     }
 
