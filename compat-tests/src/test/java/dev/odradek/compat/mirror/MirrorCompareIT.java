@@ -44,7 +44,7 @@ class MirrorCompareIT {
 
     @AutoClose
     private final SourceCluster source =
-            SourceCluster.withKraft("mirror-compare-source", Map.of(), List.of());
+            SourceCluster.withKraft("mirror-compare-source", 1, Map.of(), List.of());
 
     @AutoClose
     private final Node target =

@@ -7,6 +7,8 @@ import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.StopWarning;
+import dev.odradek.broker.mirror.compare.ClusterComparison;
+import dev.odradek.broker.mirror.compare.ComparisonFinding;
 import dev.odradek.broker.mirror.copy.CopyProgress;
 import dev.odradek.broker.mirror.groups.FinalOffsets;
 import dev.odradek.broker.mirror.groups.GroupRound;
@@ -49,7 +51,7 @@ final class FinalCopy {
     private GroupRound last = GroupRound.EMPTY;
     private long quietSinceMs;
     private Waivers waivers = Waivers.NONE;
-    private List<TopicPartition> trimmed = List.of();
+    private List<ComparisonFinding> notes = List.of();
 
     FinalCopy(
             RemoteCluster source,
@@ -92,7 +94,13 @@ final class FinalCopy {
     /// Compares the topics of the idle clusters. This is the last moment at which a difference can
     /// fail the stop and leave the mirrors copying. One that is acceptable belongs in [#warnings].
     private CompletableFuture<?> compareTopics() {
-        return requireSkippedNotShorter().thenCompose(_ -> compareStarts());
+        return requireSkippedNotShorter()
+                .thenCompose(
+                        _ -> ClusterComparison.beforeStop(source, target, clock, mirrors.keySet()))
+                .thenAccept(result -> {
+                    result.requireEqual();
+                    notes = result.notes();
+                });
     }
 
     private CompletableFuture<?> copyAndCompareGroups() {
@@ -169,17 +177,19 @@ final class FinalCopy {
             String text = Mirror.SKIPPED + ". Its records were not verified";
             warnings.add(StopWarning.topic(name, List.of(), text));
         }
-        for (TopicPartition partition : trimmed) {
-            warnings.add(
-                    new StopWarning(
-                            StopWarning.Subject.TOPIC,
-                            partition.topic(),
-                            List.of(partition),
-                            partition
-                                    + " starts later on the target: its oldest records remain only on the source"));
-        }
+        notes.forEach(note -> warnings.add(warningOf(note)));
         warnings.addAll(offsets.warnings());
         return warnings;
+    }
+
+    private static StopWarning warningOf(ComparisonFinding note) {
+        ComparisonFinding.Subject subject = note.subject();
+        List<TopicPartition> partitions =
+                subject.partition() < 0
+                        ? List.of()
+                        : List.of(new TopicPartition(subject.name(), subject.partition()));
+        return new StopWarning(
+                StopWarning.Subject.TOPIC, subject.name(), partitions, note.message());
     }
 
     /// Fails if a topic that is skipped because it is already writable on the target is shorter
@@ -195,11 +205,6 @@ final class FinalCopy {
                                 true);
                     }
                 });
-    }
-
-    private CompletableFuture<?> compareStarts() {
-        return ahead(LogOffset.START, mirrors.keySet(), target, source)
-                .thenAccept(later -> trimmed = later);
     }
 
     /// Returns the partitions whose `offset` is higher in cluster `first` than in `second`, which

@@ -106,7 +106,15 @@ class MirrorStopTest extends TwoClusters {
         assertThat(stopAsPlanned().warnings())
                 .singleElement()
                 .asString()
-                .contains("orders-0 starts later");
+                .contains("orders-0 starts at offset 5 on the target, but at 2");
+    }
+
+    @Test
+    void aPlannedStopComparesTheRecords() {
+        orders.start = 2;
+        run();
+        target.topic("orders").differentOffset = 3;
+        assertFails("No mirror was stopped. Partition orders-0", Stage.COPYING);
     }
 
     @Test

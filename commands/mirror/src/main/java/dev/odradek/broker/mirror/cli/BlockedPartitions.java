@@ -59,6 +59,12 @@ final class BlockedPartitions {
         var ends = new TreeMap<>(sourceEnds);
         ends.keySet().removeIf(partition -> !isCopying(mirrors.get(partition.topic())));
         List<String> topics = ends.keySet().stream().map(TopicPartition::topic).distinct().toList();
+        if (ClusterPermission.isMissing(target, topics)) {
+            // This is not the copier's user, so its missing permissions would prove nothing.
+            obstacles.add(
+                    "Blocked partitions were not searched for. Use the copier's client files for that");
+            return true;
+        }
         RemoteMetadata to = target.remote().view();
         List<TopicPartition> lagging =
                 ends.keySet().stream()

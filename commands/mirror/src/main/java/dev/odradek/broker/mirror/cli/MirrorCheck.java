@@ -35,21 +35,11 @@ final class MirrorCheck {
 
     MirrorCheck(
             BlockingCluster source, BlockingCluster target, MirrorOptions options, Output output) {
-        this(source, target, options, null, output);
-    }
-
-    /// @param replicationFactor of new mirrors; null to derive it from each source topic
-    MirrorCheck(
-            BlockingCluster source,
-            BlockingCluster target,
-            MirrorOptions options,
-            @Nullable Short replicationFactor,
-            Output output) {
         this.source = source;
         this.target = target;
         this.options = options;
         this.output = output;
-        this.creation = new CreationCheck(source, target, replicationFactor, findings);
+        this.creation = new CreationCheck(source, target, options.replicationFactor(), findings);
     }
 
     boolean run() {

@@ -26,6 +26,7 @@ final class MirrorOptions {
         DESCRIBE,
         COMPARE,
         ACLS,
+        UNBLOCK_GROUPS,
         STOP
     }
 
@@ -69,7 +70,11 @@ final class MirrorOptions {
                 .metavar("HOST:PORT")
                 .help("serves /metrics; an empty host means all interfaces");
 
-        selection(command(parser, Command.DESCRIBE, "shows stages, lag and obstacles"), false);
+        Subparser describe = command(parser, Command.DESCRIBE, "shows stages, lag and obstacles");
+        selection(describe, false);
+        number(describe, "--max-offsets-age-ms", OffsetsReport.DEFAULT_AGE_MAX_MS)
+                .metavar("MS")
+                .help("fails if a group is behind and its copy is older; the default is 120000");
 
         Subparser compare =
                 command(parser, Command.COMPARE, "reads both clusters, and reports differences");
@@ -86,6 +91,13 @@ final class MirrorOptions {
         Subparser acls = command(parser, Command.ACLS, "adds the ACLs that the target lacks");
         flag(acls, "--dry-run", "only lists them");
 
+        Subparser unblock =
+                command(
+                        parser,
+                        Command.UNBLOCK_GROUPS,
+                        "lets group offsets pass hanging transactions and halted topics");
+        names(unblock, "--topics").required(true).help("the topics that hold them back");
+
         Subparser stop = command(parser, Command.STOP, "makes mirrors writable, for good");
         selection(stop, true);
         flag(stop, "--now", "does not wait for the source, and aborts open transactions");
@@ -94,7 +106,7 @@ final class MirrorOptions {
     }
 
     private static Subparser command(ArgumentParser parser, Command command, String help) {
-        String name = command.name().toLowerCase(Locale.ROOT);
+        String name = command.name().toLowerCase(Locale.ROOT).replace('_', '-');
         Subparser added = parser.addSubparsers().addParser(name).help(help);
         flag(added, "--json", "prints one JSON object per line");
         return added.setDefault("command", command);
@@ -201,6 +213,10 @@ final class MirrorOptions {
 
     long timeoutMs() {
         return values.getLong("timeout_ms");
+    }
+
+    long offsetsAgeMaxMs() {
+        return values.getLong("max_offsets_age_ms");
     }
 
     boolean isJson() {

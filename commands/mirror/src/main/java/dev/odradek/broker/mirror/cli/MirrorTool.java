@@ -3,7 +3,6 @@ package dev.odradek.broker.mirror.cli;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.ClientSecurity;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 import net.sourceforge.argparse4j.inf.ArgumentParser;
 import net.sourceforge.argparse4j.inf.ArgumentParserException;
 import net.sourceforge.argparse4j.internal.HelpScreenException;
@@ -100,9 +98,11 @@ public final class MirrorTool {
                     new MirrorCheck(source, target, options, output).run() && copy(source, target);
             case DESCRIBE ->
                     new DescribeCommand(source, target, clock, output)
-                            .run(options.topics(), options.groups());
+                            .run(options.topics(), options.groups(), options.offsetsAgeMaxMs());
             case COMPARE -> new CompareCommand(source, target, options, clock, output).run();
             case ACLS -> new AclsCommand(source, target, output).run(options.isDryRun());
+            case UNBLOCK_GROUPS ->
+                    new UnblockCommand(source, target, clock, output).run(options.topics());
             case STOP -> new StopCommand(source, target, output).run(options, clock);
         };
     }
@@ -123,17 +123,10 @@ public final class MirrorTool {
         try {
             var settings =
                     ServerProperties.read(file, List.of(), System.getenv(), plugins::valueSource);
-            String servers = settings.getOrDefault("bootstrap.servers", "").strip();
-            if (servers.isEmpty()) {
-                throw new InvalidSettingException("bootstrap.servers is not set");
-            }
+            var client = new ClientFile(file, settings);
+            client.warnings().forEach(output::warning);
+            var bootstrap = client.bootstrap();
             ClientSecurity.requireComplete(settings);
-            if (ClientSecurity.lacksProtocol(settings)) {
-                output.warning(
-                        file
-                                + " does not set security.protocol, so its TLS and SASL settings are ignored");
-            }
-            var bootstrap = Stream.of(servers.split(",")).map(MirrorTool::address).toList();
             PeerChannels channels = network.channels(settings);
             return new BlockingCluster(
                     isSource
@@ -143,15 +136,5 @@ public final class MirrorTool {
         } catch (InvalidSettingException e) {
             throw new MirrorException("Cannot use " + file + ". " + e.line());
         }
-    }
-
-    private static PeerAddress address(String server) {
-        return HostPort.parse(server.strip())
-                .map(parsed -> new PeerAddress(parsed.host(), parsed.port()))
-                .orElseThrow(() ->
-                        new InvalidSettingException(
-                                "bootstrap.servers must be a list of HOST:PORT, but contains '"
-                                        + server
-                                        + "'"));
     }
 }

@@ -260,15 +260,16 @@ class MirrorCheckTest {
     }
 
     private List<String> lines(String command) throws Exception {
+        String factor =
+                replicationFactor == null ? "" : " --replication-factor=" + replicationFactor;
         var options =
                 new MirrorOptions(
-                        MirrorOptions.parser(), ("--source=a --target=b " + command).split(" "));
+                        MirrorOptions.parser(),
+                        ("--source=a --target=b " + command + factor).split(" "));
         var printed = new ByteArrayOutputStream();
         var stream = new PrintStream(printed, true, UTF_8);
         var output = new Output(stream, stream, false);
-        passed =
-                new MirrorCheck(client(source), client(target), options, replicationFactor, output)
-                        .run();
+        passed = new MirrorCheck(client(source), client(target), options, output).run();
         return printed.toString(UTF_8).lines().toList();
     }
 

@@ -16,7 +16,6 @@ import dev.odradek.wire.MirrorNote;
 import dev.odradek.wire.OffsetsCopy;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
-import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -46,12 +45,8 @@ class StandbyCommandsTest {
         copy.configs.put(TopicMirror.SIZE_LIMIT, "0");
         source.group("shop").put("orders", new Committed(4, "", -1));
         target.group("shop").put("orders", new Committed(4, "", -1));
-        // The model supports neither the query for a broker's software nor validation.
-        target.accepts =
-                request ->
-                        !(request instanceof DescribeLogDirsRequest
-                                || (request instanceof IncrementalAlterConfigsRequest alter
-                                        && alter.validateOnly()));
+        // The model does not support the query for a broker's software.
+        target.accepts = request -> !(request instanceof DescribeLogDirsRequest);
     }
 
     @Test
@@ -129,6 +124,14 @@ class StandbyCommandsTest {
         assertThat(describe()).isFalse();
         assertThat(output())
                 .contains("orders-0 is blocked. Cannot read it in the source", "user READ");
+    }
+
+    @Test
+    void describeDoesNotBlameTheCopierForThePermissionsOfAnotherUser() {
+        original.error = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+        target.mayAlterCluster = false;
+        assertThat(describe()).isTrue();
+        assertThat(output()).contains("Blocked partitions were not searched for");
     }
 
     @Test

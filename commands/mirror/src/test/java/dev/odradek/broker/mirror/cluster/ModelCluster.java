@@ -141,6 +141,9 @@ public final class ModelCluster {
         /// The error of every fetch and every write.
         public ErrorCode error = ErrorCode.NONE;
 
+        /// The offset of a record with a different value, or -1.
+        public long differentOffset = -1;
+
         public boolean isOffline;
         public boolean isForbidden;
         public boolean isUnknownToOneBroker;
@@ -170,6 +173,7 @@ public final class ModelCluster {
     public final List<ApiKey> requests = new ArrayList<>();
     public String id;
     public int brokers = 2;
+    public boolean mayAlterCluster = true;
 
     /// The brokers at which every request fails, by ID.
     public final Set<Integer> unreachable = new HashSet<>();
@@ -247,7 +251,10 @@ public final class ModelCluster {
                             .results(map(r.resources(), each -> configs(each, broker)));
             case IncrementalAlterConfigsRequest r ->
                     new IncrementalAlterConfigsResponse()
-                            .responses(map(r.resources(), this::alter));
+                            .responses(
+                                    map(
+                                            r.resources(),
+                                            r.validateOnly() ? this::validate : this::alter));
             case CreateTopicsRequest r ->
                     new CreateTopicsResponse().topics(map(r.topics(), this::createTopic));
             case CreatePartitionsRequest r -> {
@@ -263,8 +270,15 @@ public final class ModelCluster {
             case FetchRequest r -> new FetchResponse().responses(map(r.topics(), this::fetch));
             case ProduceRequest r ->
                     new ProduceResponse().responses(map(r.topicData(), this::produce));
-            case DeleteRecordsRequest r ->
-                    Apis.DELETE_RECORDS.errorReply(r, (short) 2, ErrorCode.NONE);
+            case DeleteRecordsRequest r -> {
+                r.topics()
+                        .forEach(each ->
+                                topic(each.name()).start =
+                                        Math.max(
+                                                topic(each.name()).start,
+                                                each.partitions().getFirst().offset()));
+                yield Apis.DELETE_RECORDS.errorReply(r, (short) 2, ErrorCode.NONE);
+            }
             case DescribeProducersRequest r ->
                     new DescribeProducersResponse().topics(map(r.topics(), this::producers));
             case WriteTxnMarkersRequest r -> {
@@ -404,6 +418,13 @@ public final class ModelCluster {
                                                 (byte) (topic.configs.containsKey(name) ? 1 : 5))));
     }
 
+    private AlterConfigsResourceResponse validate(AlterConfigsResource resource) {
+        ErrorCode error = mayAlterCluster ? ErrorCode.NONE : ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+        return new AlterConfigsResourceResponse()
+                .resourceName(resource.resourceName())
+                .errorCode(error.code());
+    }
+
     private AlterConfigsResourceResponse alter(AlterConfigsResource resource) {
         var response = new AlterConfigsResourceResponse().resourceName(resource.resourceName());
         Topic topic = topic(resource.resourceName());
@@ -456,8 +477,7 @@ public final class ModelCluster {
                         .topicId(asked.topicId());
         for (var each : asked.partitions()) {
             long end = each.partition() == 0 ? topic(asked.topic(), asked.topicId()).end : 0;
-            long start =
-                    isSource ? Math.min(topic(asked.topic(), asked.topicId()).start, end) : end;
+            long start = Math.min(topic(asked.topic(), asked.topicId()).start, end);
             boolean hasRecord = start <= each.fetchOffset() && each.fetchOffset() < end;
             ErrorCode error =
                     hasRecord || each.fetchOffset() == end
@@ -475,7 +495,11 @@ public final class ModelCluster {
                                     .records(
                                             new BufferedRecords(
                                                     hasRecord
-                                                            ? batchAt(each.fetchOffset())
+                                                            ? batchAt(
+                                                                    each.fetchOffset(),
+                                                                    topic(
+                                                                            asked.topic(),
+                                                                            asked.topicId()))
                                                             : Unpooled.EMPTY_BUFFER))
                                     .logStartOffset(start)
                                     .highWatermark(end));
@@ -483,11 +507,11 @@ public final class ModelCluster {
         return response;
     }
 
-    private static ByteBuf batchAt(long offset) {
+    private static ByteBuf batchAt(long offset, Topic topic) {
         ByteBuf bytes = Unpooled.buffer();
         try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
             batch.baseOffset(offset).leaderEpoch(-1);
-            batch.append(1_000, null, new byte[1]);
+            batch.append(1_000, null, new byte[offset == topic.differentOffset ? 2 : 1]);
             batch.finish();
         }
         return bytes;
