@@ -203,7 +203,8 @@ public final class ProducerStates {
         }
         if (rejection == null && batch.isTransactional()) {
             update.transactional.add(
-                    new TransactionalBatch(producerId, batch.producerEpoch(), batch.isControl()));
+                    new TransactionalBatch(
+                            producerId, batch.producerEpoch(), batch.isControl(), origin));
         }
         return rejection;
     }
@@ -221,7 +222,9 @@ public final class ProducerStates {
         boolean isForNextTransaction =
                 verification.epochBumps && batch.isMarker() && batch.epoch() == verification.epoch;
         if (!isForNextTransaction) {
-            verification.guard.isEndedByMarker = batch.isMarker();
+            // A replicated marker may belong to any earlier transaction.
+            verification.guard.isEndedByMarker =
+                    batch.isMarker() && batch.origin() == AppendOrigin.COORDINATOR;
             verifications.remove(batch.producerId());
         }
     }

@@ -13,7 +13,8 @@ public final class ProducerUpdate {
     final List<TransactionalBatch> transactional = new ArrayList<>();
 
     /// A batch that may end the verification of its producer.
-    record TransactionalBatch(long producerId, short epoch, boolean isMarker) {}
+    record TransactionalBatch(
+            long producerId, short epoch, boolean isMarker, AppendOrigin origin) {}
 
     ProducerUpdate() {}
 

@@ -54,6 +54,19 @@ final class ProducerTransactionsTest {
         assertThat(error(states, transactional(1, 0, sequence), guard)).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"COORDINATOR, INVALID_TXN_STATE", "REPLICATION, NOT_ENOUGH_REPLICAS"})
+    void onlyAMarkerOfTheCoordinatorMakesAVerifiedProducerAbort(
+            AppendOrigin origin, ErrorCode expected) {
+        VerificationGuard guard = verify(0, 0, false);
+
+        ByteBuf marker = batch().producer(1, 0, -1).marker(false, 0);
+        var decision = states.check(marker, origin, VerificationGuard.NONE, 0);
+        states.apply(((ProducerDecision.Accepted) decision).update());
+
+        assertThat(error(states, transactional(1, 0, 0), guard)).isEqualTo(expected);
+    }
+
     @Test
     void verificationExpires() {
         VerificationGuard guard = verify(0, 0, false);
