@@ -156,8 +156,8 @@ record SettingRestriction(
                     atMost(
                                     "replica\\.fetch\\.min\\.bytes",
                                     1,
-                                    "each write would outlast the timeout")
-                            .onlyWith(Trait.SHORT_CATALOG_TIMEOUT),
+                                    "each write or transaction would outlast its timeout")
+                            .onlyWith(Trait.SHORT_CATALOG_TIMEOUT, Trait.TRANSACTIONS),
                     require(
                             "broker\\.(heartbeat|session)\\..*",
                             config ->
