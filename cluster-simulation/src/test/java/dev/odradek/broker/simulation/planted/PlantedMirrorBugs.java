@@ -40,10 +40,7 @@ public final class PlantedMirrorBugs {
                             .describedAs(
                                     "Redpanda #30996: the log start does not follow the source's")
                             .plantedBy(
-                                    dropCall(
-                                            "broker.mirror.copy.PartitionCopy",
-                                            "needs",
-                                            "isTrimDue"))
+                                    dropCall("broker.mirror.copy.Transfer", "needs", "isTrimDue"))
                             .foundBy(MirrorWorkload.CATCHES_UP, LONG),
                     bug(141, "CLEAN_ELECTION_HALTS_MIRROR")
                             .describedAs("A new leader of the source is taken for a truncated one")

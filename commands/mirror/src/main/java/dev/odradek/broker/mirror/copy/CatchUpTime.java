@@ -46,8 +46,9 @@ final class CatchUpTime {
         }
     }
 
-    long ms() {
-        return caughtUpMs;
+    /// Returns the later of this copier's time and the one that any copier has stored in `mirror`.
+    long ms(TopicMirror mirror) {
+        return Math.max(caughtUpMs, mirror.caughtUpMs());
     }
 
     /// Returns the latest time at which the copy was known to be empty. Tombstones that were

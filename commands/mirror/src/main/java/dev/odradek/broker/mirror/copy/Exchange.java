@@ -139,7 +139,7 @@ final class Exchange {
                                 new OffsetForLeaderPartition()
                                         .partition(copy.id().partition())
                                         .currentLeaderEpoch(copy.route(call).epoch())
-                                        .leaderEpoch(copy.history().copiedEpoch()),
+                                        .leaderEpoch(copy.copiedEpoch()),
                         (first, all) ->
                                 new OffsetForLeaderTopic()
                                         .topic(first.id().topic())
@@ -157,7 +157,7 @@ final class Exchange {
                 boolean isDenied =
                         result.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
                 if (asked != null && (isDenied || succeeded(asked, result.errorCode()))) {
-                    asked.copy.history().onEpochEnd(isDenied ? -1 : result.endOffset());
+                    asked.copy.onEpochEnd(isDenied ? -1 : result.endOffset());
                 }
             }
         }
@@ -221,6 +221,7 @@ final class Exchange {
                                     records,
                                     isFirst,
                                     !topic.topicId().isZero(),
+                                    asked.copy.route(call).epoch(),
                                     sentMs));
                 }
             }

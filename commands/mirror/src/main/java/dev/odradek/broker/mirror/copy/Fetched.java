@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///   throttled. Only then is it exempt from the size limits, so that an empty result shows that the
 ///   broker had no batch to return
 /// @param hasTopicId whether the broker checked the topic ID, as Kafka does since 3.1
+/// @param leaderEpoch the leader epoch in the request
 /// @param sentMs the wall-clock time of the request
 record Fetched(
         ErrorCode error,
@@ -21,7 +22,13 @@ record Fetched(
         ByteBuf records,
         boolean isFirst,
         boolean hasTopicId,
+        int leaderEpoch,
         long sentMs) {
+    /// Returns the obstacle for a source whose high watermark is below `offset`.
+    static String notCommitted(long offset) {
+        return "The source's leader has not yet committed offset " + (offset - 1);
+    }
+
     /// Returns null if there is no complete batch.
     @Nullable RecordBatchView firstBatch() {
         if (!records.isReadable()) {

@@ -2,170 +2,184 @@ package dev.odradek.broker.mirror.copy;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.base.time.Clock;
+import dev.odradek.base.check.BrokenInvariantException;
+import dev.odradek.base.check.Invariant;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.RecordBatchView;
 
-/// Verifies that a source partition has not diverged from its copy, and ends the copying
-/// permanently if it has. Its steps are the requests before [CopyCall#FETCH].
+/// Verifies once that a source partition has not diverged from its copy. Each step sends one
+/// [CopyCall], and is skipped if it has nothing to check.
+///
+/// ```
+/// ReadingStart -> Probing -> ReadingTail -> CheckingEpoch -> Comparing -> CheckingEnd
+/// ```
 final class HistoryCheck {
-    /// How long the source may look shorter than the copy before copying ends permanently. A
-    /// deposed leader also looks too short, until the metadata names its successor.
-    static final long SHORT_SOURCE_GRACE_MS = 30_000;
+    private sealed interface Step {}
 
-    /// The longest time between two fetch responses in which the source topic is assumed not to
-    /// have been recreated. It is longer than the wait of a [CopyCall#POLL] fetch, and too short to
-    /// delete a topic, create it and fill it again.
-    private static final long UNOBSERVED_MS_MAX = 1_000;
+    private record ReadingStart() implements Step {}
 
-    private static final long NEVER = Long.MAX_VALUE;
+    private record Probing() implements Step {}
 
-    private final PartitionCopy copy;
-    private final Clock clock;
-    private CopyCall step = CopyCall.READ_START;
-    private BatchFingerprint tail = BatchFingerprint.NONE;
-    private long shortSinceMs = NEVER;
-    private long observedMs;
-    private boolean mayBeRecreated;
+    private record ReadingTail() implements Step {}
 
-    // The source's last leader epoch that is known to be in the copy, and the offset up to which
-    // that epoch is copied.
-    private int copiedEpoch = -1;
-    private long copiedEpochEnd;
+    private record CheckingEpoch(BatchFingerprint tail) implements Step {}
 
-    HistoryCheck(PartitionCopy copy, Clock clock) {
-        this.copy = copy;
-        this.clock = clock;
+    private record Comparing(BatchFingerprint tail) implements Step {}
+
+    private record CheckingEnd() implements Step {}
+
+    private final KnownOffsets known;
+    private final SourceHistory history;
+    private final EmptyFetches emptyFetches = new EmptyFetches();
+    private Step step;
+
+    private HistoryCheck(KnownOffsets known, SourceHistory history, Step first) {
+        this.known = known;
+        this.history = history;
+        this.step = first;
     }
 
-    CopyCall step() {
-        return step;
+    /// Returns a check that first reads the source's log start offset and the end of the copy.
+    static HistoryCheck ofUnknownCopy(KnownOffsets known, SourceHistory history) {
+        return new HistoryCheck(known, history, new ReadingStart());
     }
 
-    void continueAt(CopyCall next) {
-        step = next;
-        if (next == CopyCall.READ_TAIL && copy.end() == 0) {
-            pass();
+    /// Returns a check of a copy whose offsets are current.
+    static HistoryCheck ofKnownCopy(KnownOffsets known, SourceHistory history) {
+        Invariant.check(known.end() > 0, "the last batch of an empty copy is to be compared");
+        return new HistoryCheck(known, history, new ReadingTail());
+    }
+
+    /// Returns the request that the current step needs.
+    CopyCall call() {
+        return switch (step) {
+            case ReadingStart _ -> CopyCall.READ_START;
+            case Probing _ -> CopyCall.PROBE;
+            case ReadingTail _ -> CopyCall.READ_TAIL;
+            case CheckingEpoch _ -> CopyCall.CHECK_EPOCH;
+            case Comparing _ -> CopyCall.COMPARE;
+            case CheckingEnd _ -> CopyCall.CHECK_END;
+        };
+    }
+
+    /// Returns the offset from which the current step fetches.
+    long offset() {
+        return switch (step) {
+            case ReadingTail _ -> known.end() - 1;
+            // Fetch from the batch's first offset: if the source has diverged, it may have no
+            // record at the last offset, and the fetch would return a later batch.
+            case Comparing(var tail) ->
+                    tail.baseOffset() < 0
+                            ? known.end() - 1
+                            : Math.max(tail.baseOffset(), known.sourceStart);
+            default -> known.next();
+        };
+    }
+
+    boolean hasEmptyFetches() {
+        return emptyFetches.hasAny();
+    }
+
+    Outcome onSourceStart() {
+        Invariant.check(step instanceof ReadingStart, "the log start is read in %s", step);
+        return continueWith(new Probing());
+    }
+
+    Outcome onProbed() {
+        Invariant.check(step instanceof Probing, "the copy is probed in %s", step);
+        return known.end() == 0 ? Outcome.FINISHED : continueWith(new ReadingTail());
+    }
+
+    Outcome onFetched(Fetched fetched, CopiedTopic topic) {
+        emptyFetches.onFetched(fetched);
+        if (step instanceof ReadingTail) {
+            return readTail(fetched);
         }
+        if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+            return history.onOutOfRange(offset(), known.end());
+        }
+        return switch (step) {
+            case Comparing(var tail) -> compare(tail, fetched, topic);
+            case CheckingEnd _ -> {
+                history.resetGrace();
+                yield new Outcome.Retry(Fetched.notCommitted(known.next()));
+            }
+            default -> throw new BrokenInvariantException("records are fetched in " + step);
+        };
     }
 
-    void readTail(Fetched fetched) {
+    private Outcome readTail(Fetched fetched) {
+        if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+            return onTail(known.end(), BatchFingerprint.NONE);
+        }
         RecordBatchView last = fetched.firstBatch();
         if (last != null) {
-            onTail(fetched.logStart(), BatchFingerprint.of(last.slice(), copy.end()));
-        } else if (fetched.highWatermark() >= copy.end() && copy.confirmsGap(fetched)) {
-            onTail(fetched.logStart(), BatchFingerprint.NONE);
+            return onTail(fetched.logStart(), BatchFingerprint.of(last.slice(), known.end()));
         }
+        // A crash can leave an empty segment on the target after copied offsets that have no
+        // records, whatever the cleanup policy.
+        return fetched.highWatermark() >= known.end() && emptyFetches.confirmsGap(fetched)
+                ? onTail(fetched.logStart(), BatchFingerprint.NONE)
+                : Outcome.UNFINISHED;
     }
 
-    private void onTail(long logStart, BatchFingerprint last) {
-        copy.onTargetStart(logStart);
-        tail = last;
-        if (isOvertaken()) {
-            copy.halt(
-                    "offsets %s to %s were deleted on the source before they were copied"
-                            .formatted(copy.end(), copy.sourceStart() - 1));
-        } else if (copiedEpoch >= 0 && copiedEpochEnd <= copy.end()) {
-            step = CopyCall.CHECK_EPOCH;
-        } else {
-            onEpochEnd(-1);
+    private Outcome onTail(long logStart, BatchFingerprint tail) {
+        known.targetStart = logStart;
+        if (known.isOvertaken()) {
+            return Outcome.halt(
+                    "offsets %s to %s were deleted on the source before they were copied",
+                    known.end(), known.sourceStart - 1);
         }
+        return history.knowsEpochAt(known.end())
+                ? continueWith(new CheckingEpoch(tail))
+                : beginComparison(tail);
     }
 
-    private boolean isOvertaken() {
-        return copy.sourceStart() > copy.end();
-    }
-
-    /// @param epochEnd where [#copiedEpoch] ends on the source, or -1 if that is unknown
-    void onEpochEnd(long epochEnd) {
-        if (epochEnd >= 0 && epochEnd < copiedEpochEnd) {
-            copy.halt(
-                    "the source was truncated to offset %s, but the copy ends at offset %s"
-                            .formatted(epochEnd, copy.end()));
-        } else if (copy.sourceStart() < copy.end()) {
-            step = CopyCall.COMPARE;
-        } else {
-            pass();
+    /// @param epochEnd where the last copied epoch ends on the source, or -1 if that is unknown
+    Outcome onEpochEnd(long epochEnd) {
+        if (!(step instanceof CheckingEpoch(var tail))) {
+            throw new BrokenInvariantException("an epoch is checked in " + step);
         }
+        return history.isTruncated(epochEnd)
+                ? Outcome.halt(
+                        "the source was truncated to offset %s, but the copy ends at offset %s",
+                        epochEnd, known.end())
+                : beginComparison(tail);
     }
 
-    /// Returns the offset at which to fetch the source's batch to compare with the copy's last
-    /// batch. It is normally that batch's first offset: if the source has diverged, it may have no
-    /// record at the last offset, and the fetch would return a later batch.
-    long comparedOffset() {
-        return tail.baseOffset() < 0
-                ? copy.end() - 1
-                : Math.max(tail.baseOffset(), copy.sourceStart());
+    private Outcome beginComparison(BatchFingerprint tail) {
+        return known.sourceStart < known.end()
+                ? continueWith(new Comparing(tail))
+                : Outcome.FINISHED;
     }
 
-    void compare(Fetched fetched) {
+    private Outcome compare(BatchFingerprint tail, Fetched fetched, CopiedTopic topic) {
         RecordBatchView batch = fetched.firstBatch();
         if (batch != null) {
-            RewrittenBatches first = requireNonNull(copy.rewrite(batch.slice(), 0));
-            if (tail.contradicts(batch, first.bytes(), copy.end(), copy.isCompacted())) {
-                copy.halt(
-                        "the source's records before offset %s differ from the copy"
-                                .formatted(copy.end()));
-                return;
+            RewrittenBatches first =
+                    requireNonNull(
+                            RewrittenBatches.rewrite(
+                                    batch.slice(), 0, fetched.leaderEpoch(), topic.mirror()));
+            if (tail.contradicts(batch, first.bytes(), known.end(), topic.isCompacted())) {
+                return Outcome.halt(
+                        "the source's records before offset %s differ from the copy", known.end());
             }
-            if (first.end() == copy.end()) {
-                onCopied(first.sourceEpoch());
+            if (first.end() == known.end()) {
+                history.onCopied(first.sourceEpoch(), known.end());
             }
-            pass();
-        } else if (fetched.highWatermark() < copy.end()) {
-            step = CopyCall.CHECK_END;
-        } else if (copy.confirmsGap(fetched)) {
-            pass();
+        } else if (fetched.highWatermark() < known.end()) {
+            return continueWith(new CheckingEnd());
+        } else if (!emptyFetches.confirmsGap(fetched)) {
+            return Outcome.UNFINISHED;
+        } else if (!topic.isCompacted()) {
+            return EmptyFetches.withoutCompaction(offset());
         }
+        known.sourceEnd = fetched.highWatermark();
+        return Outcome.FINISHED;
     }
 
-    private void pass() {
-        step = CopyCall.FETCH;
-        tail = BatchFingerprint.NONE;
-        observedMs = clock.monotonicMs();
-        mayBeRecreated = false;
-    }
-
-    void onOutOfRange(CopyCall call) {
-        if (call == CopyCall.READ_TAIL) {
-            onTail(copy.end(), BatchFingerprint.NONE);
-            return;
-        }
-        // The source lacks the fetch offset, so end copying permanently if that lasts for the grace
-        // period. If retention has deleted the offset instead, the retry finds a new log start
-        // offset, which resets that period.
-        shortSinceMs = Math.min(shortSinceMs, clock.monotonicMs());
-        if (clock.monotonicMs() - shortSinceMs >= SHORT_SOURCE_GRACE_MS) {
-            copy.halt("the source is shorter than the copy, which ends at offset " + copy.end());
-        } else {
-            copy.retry("The source does not have offset " + copy.offset(call));
-        }
-    }
-
-    void onInRange(Fetched fetched) {
-        resetGrace();
-        long nowMs = clock.monotonicMs();
-        mayBeRecreated |= !fetched.hasTopicId() && nowMs - observedMs > UNOBSERVED_MS_MAX;
-        observedMs = nowMs;
-    }
-
-    void resetGrace() {
-        shortSinceMs = NEVER;
-    }
-
-    /// Whether the source topic may have been deleted and created again between two fetches. A
-    /// fetch without a topic ID returns no error in that case.
-    boolean mayBeRecreated() {
-        return mayBeRecreated;
-    }
-
-    void onCopied(int sourceEpoch) {
-        if (sourceEpoch >= 0) {
-            copiedEpoch = sourceEpoch;
-            copiedEpochEnd = copy.end();
-        }
-    }
-
-    int copiedEpoch() {
-        return copiedEpoch;
+    private Outcome continueWith(Step next) {
+        step = next;
+        return Outcome.UNFINISHED;
     }
 }

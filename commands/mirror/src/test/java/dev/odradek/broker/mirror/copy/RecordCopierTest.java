@@ -83,7 +83,7 @@ class RecordCopierTest {
         RecordCopier copier = start();
         original.epoch++;
         original.highWatermarkMax = 0;
-        tasks.runForMs(3 * HistoryCheck.SHORT_SOURCE_GRACE_MS);
+        tasks.runForMs(3 * SourceHistory.SHORT_SOURCE_GRACE_MS);
         assertThat(progress(copier).matches(2)).isFalse();
         assertThat(progress(copier).obstacle()).contains("not yet committed offset 1");
         original.append("c").highWatermarkMax = Long.MAX_VALUE;
@@ -380,7 +380,7 @@ class RecordCopierTest {
         original.epoch++;
         original.highWatermarkMax = 1;
         RecordCopier copier = start();
-        tasks.runForMs(3 * HistoryCheck.SHORT_SOURCE_GRACE_MS);
+        tasks.runForMs(3 * SourceHistory.SHORT_SOURCE_GRACE_MS);
         assertThat(progress(copier).isVerified()).isFalse();
         assertThat(progress(copier).lag()).isEqualTo(-1);
         original.highWatermarkMax = Long.MAX_VALUE;
@@ -521,7 +521,7 @@ class RecordCopierTest {
     }
 
     private void assertHalts(String reason, String... keptRecords) {
-        tasks.runForMs(2 * HistoryCheck.SHORT_SOURCE_GRACE_MS);
+        tasks.runForMs(2 * SourceHistory.SHORT_SOURCE_GRACE_MS);
         assertThat(halts).singleElement().asString().contains("orders-0", reason);
         assertThat(copy.records()).containsExactly(keptRecords);
     }

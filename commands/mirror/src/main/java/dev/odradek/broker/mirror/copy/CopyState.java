@@ -1,0 +1,57 @@
+package dev.odradek.broker.mirror.copy;
+
+/// The state of a [PartitionCopy].
+///
+/// ```
+/// WithoutLeaders --> Verifying ------> Copying <--> AwaitingTurn
+///                        ^              ^   |
+///                        |              |   v
+///                    BackingOff      Reverifying
+/// ```
+///
+/// From any state but the final one, Halted, an error leads to BackingOff, a new leader to
+/// Verifying, and a missing leader to WithoutLeaders.
+sealed interface CopyState {
+    /// The leaders of the partition in both clusters.
+    record Leaders(LeaderRoute source, LeaderRoute target) {}
+
+    /// A state in which both leaders are known, so that requests can be sent.
+    sealed interface Active extends CopyState {
+        Leaders leaders();
+    }
+
+    /// A state after the copy has passed a [HistoryCheck].
+    sealed interface Transferring extends Active {
+        Transfer transfer();
+    }
+
+    /// A state in which a [HistoryCheck] decides which request is sent.
+    sealed interface Checking extends Active {
+        HistoryCheck check();
+    }
+
+    /// One of the clusters has no leader for the partition.
+    record WithoutLeaders() implements CopyState {}
+
+    /// Waits after an error.
+    ///
+    /// @param untilMs a monotonic time
+    record BackingOff(Leaders leaders, long untilMs) implements Active {}
+
+    /// Finds the end of the copy, and checks that the source continues it.
+    record Verifying(Leaders leaders, HistoryCheck check) implements Checking {}
+
+    /// The copy is empty and has many offsets to copy, so it waits for [FirstCopies].
+    record AwaitingTurn(Leaders leaders, Transfer transfer) implements Transferring {}
+
+    /// Fetches and writes batches.
+    record Copying(Leaders leaders, Transfer transfer) implements Transferring {}
+
+    /// Verifies the copy again before it writes batches that may come from a recreated topic. The
+    /// batches are kept, so that a copier whose fetches are always far apart still advances.
+    record Reverifying(Leaders leaders, HistoryCheck check, Transfer transfer)
+            implements Checking, Transferring {}
+
+    /// Copying has ended permanently.
+    record Halted(String reason) implements CopyState {}
+}

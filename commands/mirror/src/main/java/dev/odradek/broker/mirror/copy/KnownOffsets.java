@@ -1,0 +1,41 @@
+package dev.odradek.broker.mirror.copy;
+
+import dev.odradek.wire.CopyWrite;
+
+/// The latest offsets that the leaders of a partition have reported. They outlive each [CopyState].
+/// An unknown end offset is -1.
+final class KnownOffsets {
+    long sourceStart;
+    long sourceEnd = -1;
+
+    /// The source's high watermark when this copier began the partition. It marks the end of the
+    /// initial copy, because the current end of a busy source may never be reached.
+    long firstEnd = -1;
+
+    long targetStart;
+    CopyWrite position = new CopyWrite(-1, -1);
+
+    /// Returns the committed end offset of the copy.
+    long end() {
+        return position.endOffset();
+    }
+
+    /// Returns the first offset that the source has and the copy lacks.
+    long next() {
+        return Math.max(end(), sourceStart);
+    }
+
+    boolean hasRecords() {
+        return targetStart < end();
+    }
+
+    /// Whether the source has deleted offsets that the copy has not reached.
+    boolean isOvertaken() {
+        return sourceStart > end();
+    }
+
+    /// Whether the initial copy has many offsets left after `offset`.
+    boolean isFarBehind(long offset) {
+        return firstEnd - offset > FirstCopies.LONG_OFFSETS;
+    }
+}

@@ -1,0 +1,34 @@
+package dev.odradek.broker.mirror.copy;
+
+import com.google.errorprone.annotations.FormatMethod;
+
+/// The effect of a response on the [CopyState] in which its request was sent.
+sealed interface Outcome {
+    Outcome UNFINISHED = new Unfinished();
+    Outcome FINISHED = new Finished();
+
+    /// The state needs more requests.
+    record Unfinished() implements Outcome {}
+
+    /// The state has reached its goal.
+    record Finished() implements Outcome {}
+
+    /// The state keeps what it has, and repeats the request until the obstacle is gone.
+    record Wait(String reason) implements Outcome {}
+
+    /// The copy must be verified again after a backoff.
+    record Retry(String reason) implements Outcome {}
+
+    /// Copying must end permanently.
+    record Halt(String reason) implements Outcome {}
+
+    @FormatMethod
+    static Outcome retry(String format, Object... values) {
+        return new Retry(format.formatted(values));
+    }
+
+    @FormatMethod
+    static Outcome halt(String format, Object... values) {
+        return new Halt(format.formatted(values));
+    }
+}
