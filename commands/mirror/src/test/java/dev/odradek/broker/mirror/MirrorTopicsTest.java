@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.mirror.topics.TopicFollower;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.CreatePartitionsRequest;
+import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import java.util.Collections;
 import java.util.List;
@@ -104,6 +106,44 @@ class MirrorTopicsTest extends TwoClusters {
         source.create("orders", 10).id = Uuid.ZERO;
         settle();
         assertThat(state("orders").haltReason()).contains("fewer partitions");
+    }
+
+    @Test
+    void haltsIfATopicWithoutAnIdHasLowerEpochsThanAtTheCreation() {
+        orders.id = Uuid.ZERO;
+        run().close();
+        var mirror =
+                TopicMirror.copying(source.id, Uuid.ZERO, -1, 1, 8 + TopicMirror.EPOCH_DISTANCE);
+        target.topic("orders").configs.put(TopicMirror.CONFIG, mirror.toString());
+        assertThat(run().copier().uncopiedTopics()).containsExactly("orders");
+        assertThat(state("orders").haltReason()).contains("leader epochs are lower");
+    }
+
+    @Test
+    void keepsTheLowerTombstoneRetentionUntilTheCopyHasPassedTheChange() {
+        orders.configs.putAll(Map.of("cleanup.policy", "compact", "delete.retention.ms", "900000"));
+        run().close();
+        orders.configs.putAll(Map.of("cleanup.policy", "delete", "delete.retention.ms", "9000000"));
+        source.accepts = request -> !(request instanceof FetchRequest);
+        Mirror mirror = run();
+        assertThat(target.topic("orders").configs)
+                .containsEntry("cleanup.policy", "delete")
+                .containsEntry("delete.retention.ms", "900000");
+        assertThat(mirror.obstacles())
+                .anyMatch(line -> line.contains("higher delete.retention.ms"));
+        source.accepts = _ -> true;
+        settle();
+        assertThat(target.topic("orders").configs).containsEntry("delete.retention.ms", "9000000");
+    }
+
+    @Test
+    void copiesALowerTombstoneRetentionWhileTheCopyIsBlocked() {
+        orders.configs.put("delete.retention.ms", "900000");
+        run();
+        source.accepts = request -> !(request instanceof FetchRequest);
+        orders.configs.put("delete.retention.ms", "1000");
+        settle();
+        assertThat(target.topic("orders").configs).containsEntry("delete.retention.ms", "1000");
     }
 
     @Test

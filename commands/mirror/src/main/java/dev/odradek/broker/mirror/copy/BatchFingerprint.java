@@ -12,13 +12,28 @@ import org.jspecify.annotations.Nullable;
 /// Identifies a batch, so that the last batch of a copy can be compared with the source's. The
 /// comparison tolerates compaction, which removes different records from each replica.
 ///
-/// @param baseOffset -1 if the copy no longer has its last batch
+/// @param baseOffset negative for [#NONE] and [#UNREAD]
+/// @param timestampMs the batch's highest timestamp, or -1
+/// @param endsWithValue whether the batch's last offset has a record that is not a tombstone
 /// @param checksums the checksums of the batch's last records, by offset
-record BatchFingerprint(long baseOffset, long producerId, Map<Long, Integer> checksums) {
-    static final BatchFingerprint NONE =
-            new BatchFingerprint(-1, BatchLayout.NO_PRODUCER_ID, Map.of());
+record BatchFingerprint(
+        long baseOffset,
+        long producerId,
+        long timestampMs,
+        boolean endsWithValue,
+        Map<Long, Integer> checksums) {
+    /// The copy's last batch is deleted.
+    static final BatchFingerprint NONE = absent(-1);
+
+    /// The target has not returned the copy's last batch, which may or may not exist.
+    static final BatchFingerprint UNREAD = absent(-2);
 
     private static final int RECORDS_MAX = 16;
+
+    private static BatchFingerprint absent(long baseOffset) {
+        return new BatchFingerprint(
+                baseOffset, BatchLayout.NO_PRODUCER_ID, BatchLayout.NO_TIMESTAMP, false, Map.of());
+    }
 
     /// Returns the fingerprint of the first batch, or [#NONE] if it begins at or after `end`.
     static BatchFingerprint of(ByteBuf batches, long end) {
@@ -27,8 +42,10 @@ record BatchFingerprint(long baseOffset, long producerId, Map<Long, Integer> che
             return NONE;
         }
         var checksums = new TreeMap<Long, Integer>();
+        boolean endsWithValue = false;
         try (var record = RewrittenBatches.records(batch)) {
             while (record.next() && record.offset() < end) {
+                endsWithValue = record.offset() == end - 1 && record.value() != null;
                 checksums.put(
                         record.offset(),
                         Objects.hash(
@@ -40,7 +57,12 @@ record BatchFingerprint(long baseOffset, long producerId, Map<Long, Integer> che
                 }
             }
         }
-        return new BatchFingerprint(batch.baseOffset(), batch.producerId(), checksums);
+        return new BatchFingerprint(
+                batch.baseOffset(),
+                batch.producerId(),
+                batch.maxTimestamp(),
+                endsWithValue,
+                checksums);
     }
 
     private static long checksum(@Nullable ByteBuf bytes) {
@@ -70,10 +92,16 @@ record BatchFingerprint(long baseOffset, long producerId, Map<Long, Integer> che
             return true;
         }
         if (checksums.isEmpty() && producerId == BatchLayout.NO_PRODUCER_ID) {
-            // The copy's last batch has no records and no producer. Without compaction, it can only
-            // stand for offsets without records or for a control batch that is not a transaction
-            // marker, so the source must have no records there either.
-            return baseOffset >= 0 && !isCompacted && !other.checksums.isEmpty();
+            // The copy's last batch has no records and no producer. If it has a timestamp, a
+            // cleaner
+            // has emptied it. Otherwise it stands for offsets without records or for a control
+            // batch that is not a transaction marker, so the source must have no records there
+            // either, except those that compaction removes from the end of a log.
+            boolean isPlaceholder = baseOffset == end - 1 && timestampMs < 0;
+            return isPlaceholder
+                    && (isCompacted
+                            ? other.endsWithValue && !original.isControl()
+                            : !other.checksums.isEmpty());
         }
         boolean isForeignControl = original.isControl() && !batch.isControl();
         return isForeignControl

@@ -6,20 +6,36 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param position the committed end offset of the copy, or the source's log start offset while the
 ///   copy is still empty and far behind
-/// @param sourceEnd the source's high watermark
+/// @param sourceEnd the high watermark that the source last reported
 /// @param caughtUpMs a time up to which all records of the source are copied
 /// @param isVerified whether the copy was verified against the source's current leader, and its log
 ///   start offset has caught up with the source's
 /// @param obstacle the reason why copying waits
+/// @param isCurrent whether the source has reported its end recently, and no error has occurred
+///   since
+/// @param skippedRecords the number of offsets that this copier has skipped, because the source had
+///   deleted them
 public record CopyProgress(
         long position,
         long sourceEnd,
         long caughtUpMs,
         boolean isVerified,
-        @Nullable String obstacle) {
-    /// The number of offsets that remain to be copied.
+        @Nullable String obstacle,
+        boolean isCurrent,
+        long skippedRecords) {
+    /// Creates the current state of a copy that has skipped nothing.
+    public CopyProgress(
+            long position,
+            long sourceEnd,
+            long caughtUpMs,
+            boolean isVerified,
+            @Nullable String obstacle) {
+        this(position, sourceEnd, caughtUpMs, isVerified, obstacle, true, 0);
+    }
+
+    /// The number of offsets that remain to be copied, or -1 if it is unknown or stale.
     public long lag() {
-        return position < 0 || sourceEnd < 0 ? -1 : Math.max(0, sourceEnd - position);
+        return !isCurrent || position < 0 || sourceEnd < 0 ? -1 : Math.max(0, sourceEnd - position);
     }
 
     /// Whether this is a complete copy of a source that ends at `end`.

@@ -1,34 +1,51 @@
 package dev.odradek.broker.mirror.copy;
 
+import dev.odradek.base.check.BrokenInvariantException;
+
 /// The state of a [PartitionCopy].
 ///
 /// ```
-/// WithoutLeaders --> Verifying ------> Copying <--> AwaitingTurn
-///                        ^              ^   |
-///                        |              |   v
-///                    BackingOff      Reverifying
+/// WithoutLeaders --> Verifying ------------------> Copying <--> AwaitingTurn
+///                      ^    |                      ^  ^  |
+///                      |    `----> Skipping -------'  |  v
+///                  BackingOff                      Reverifying
 /// ```
 ///
 /// From any state but the final one, Halted, an error leads to BackingOff, a new leader to
-/// Verifying, and a missing leader to WithoutLeaders.
+/// Verifying, and a missing leader to WithoutLeaders. Asking a state for a part that it lacks is a
+/// bug, and throws.
 sealed interface CopyState {
+    default Leaders leaders() {
+        throw lacks("leaders");
+    }
+
+    default HistoryCheck check() {
+        throw lacks("history check");
+    }
+
+    default LogStartSkip skip() {
+        throw lacks("records to skip");
+    }
+
+    default Transfer transfer() {
+        throw lacks("transfer");
+    }
+
+    private BrokenInvariantException lacks(String part) {
+        return new BrokenInvariantException("the state %s has no %s".formatted(this, part));
+    }
+
     /// The leaders of the partition in both clusters.
     record Leaders(LeaderRoute source, LeaderRoute target) {}
 
     /// A state in which both leaders are known, so that requests can be sent.
-    sealed interface Active extends CopyState {
-        Leaders leaders();
-    }
+    sealed interface Active extends CopyState {}
 
     /// A state after the copy has passed a [HistoryCheck].
-    sealed interface Transferring extends Active {
-        Transfer transfer();
-    }
+    sealed interface Transferring extends Active {}
 
     /// A state in which a [HistoryCheck] decides which request is sent.
-    sealed interface Checking extends Active {
-        HistoryCheck check();
-    }
+    sealed interface Checking extends Active {}
 
     /// One of the clusters has no leader for the partition.
     record WithoutLeaders() implements CopyState {}
@@ -40,6 +57,9 @@ sealed interface CopyState {
 
     /// Finds the end of the copy, and checks that the source continues it.
     record Verifying(Leaders leaders, HistoryCheck check) implements Checking {}
+
+    /// Moves the copy to the source's log start offset, which has overtaken it.
+    record Skipping(Leaders leaders, LogStartSkip skip) implements Active {}
 
     /// The copy is empty and has many offsets to copy, so it waits for [FirstCopies].
     record AwaitingTurn(Leaders leaders, Transfer transfer) implements Transferring {}

@@ -10,8 +10,8 @@ import java.util.function.BinaryOperator;
 
 /// Decides when the initial copy of a partition with many offsets may begin.
 ///
-/// If the source's retention deletes records that a begun copy has not reached, copying of the
-/// topic ends permanently. That risk is highest while the copy is in the source's oldest segment,
+/// If the source's retention deletes records that a begun copy has not reached, the work so far is
+/// lost ([LogStartSkip]). That risk is highest while the copy is in the source's oldest segment,
 /// and an empty copy is not at risk. So only a few initial copies run at a time, one for each
 /// source broker, and they leave that segment quickly.
 final class FirstCopies {

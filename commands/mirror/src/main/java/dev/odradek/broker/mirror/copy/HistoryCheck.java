@@ -4,23 +4,29 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.check.Invariant;
+import dev.odradek.base.time.Clock;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.RecordBatchView;
 
 /// Verifies once that a source partition has not diverged from its copy. Each step sends one
 /// [CopyCall], and is skipped if it has nothing to check.
 ///
 /// ```
-/// ReadingStart -> Probing -> ReadingTail -> CheckingEpoch -> Comparing -> CheckingEnd
+/// ReadingStart -> Probing -> ReadingTail -> CheckingEpoch -> Comparing -> CheckingTopic
+///                                 |                              |
+///                                 `-> DatingStart                `-> CheckingEnd
 /// ```
 final class HistoryCheck {
     private sealed interface Step {}
 
     private record ReadingStart() implements Step {}
 
-    private record Probing() implements Step {}
+    /// @param isStartTrusted whether the log start offset was read too soon after a fetch to be
+    ///   that of a recreated topic
+    private record Probing(boolean isStartTrusted) implements Step {}
 
-    private record ReadingTail() implements Step {}
+    private record ReadingTail(boolean isStartTrusted) implements Step {}
 
     private record CheckingEpoch(BatchFingerprint tail) implements Step {}
 
@@ -28,26 +34,26 @@ final class HistoryCheck {
 
     private record CheckingEnd() implements Step {}
 
+    /// Reads the timestamp of the first batch of a source that has overtaken the copy.
+    private record DatingStart(BatchFingerprint tail) implements Step {}
+
+    private record CheckingTopic() implements Step {}
+
+    private final CopiedTopic topic;
     private final KnownOffsets known;
     private final SourceHistory history;
-    private final EmptyFetches emptyFetches = new EmptyFetches();
-    private Step step;
+    private final Clock clock;
+    private Step step = new ReadingStart();
 
-    private HistoryCheck(KnownOffsets known, SourceHistory history, Step first) {
+    /// The monotonic time of the latest request.
+    private long sentMs;
+
+    HistoryCheck(CopiedTopic topic, KnownOffsets known, SourceHistory history, Clock clock) {
+        this.topic = topic;
         this.known = known;
         this.history = history;
-        this.step = first;
-    }
-
-    /// Returns a check that first reads the source's log start offset and the end of the copy.
-    static HistoryCheck ofUnknownCopy(KnownOffsets known, SourceHistory history) {
-        return new HistoryCheck(known, history, new ReadingStart());
-    }
-
-    /// Returns a check of a copy whose offsets are current.
-    static HistoryCheck ofKnownCopy(KnownOffsets known, SourceHistory history) {
-        Invariant.check(known.end() > 0, "the last batch of an empty copy is to be compared");
-        return new HistoryCheck(known, history, new ReadingTail());
+        this.clock = clock;
+        this.sentMs = clock.monotonicMs();
     }
 
     /// Returns the request that the current step needs.
@@ -57,8 +63,9 @@ final class HistoryCheck {
             case Probing _ -> CopyCall.PROBE;
             case ReadingTail _ -> CopyCall.READ_TAIL;
             case CheckingEpoch _ -> CopyCall.CHECK_EPOCH;
-            case Comparing _ -> CopyCall.COMPARE;
+            case Comparing _, DatingStart _ -> CopyCall.COMPARE;
             case CheckingEnd _ -> CopyCall.CHECK_END;
+            case CheckingTopic _ -> CopyCall.CHECK_TOPIC;
         };
     }
 
@@ -76,69 +83,104 @@ final class HistoryCheck {
         };
     }
 
-    boolean hasEmptyFetches() {
-        return emptyFetches.hasAny();
+    void onSent() {
+        sentMs = clock.monotonicMs();
     }
 
-    Outcome onSourceStart() {
+    /// Skips the first two steps, for a copy whose offsets are current.
+    Outcome beginAtCopyEnd() {
+        Invariant.check(step instanceof ReadingStart, "a check begins in %s", step);
+        step = new Probing(false);
+        return onCopyEnd();
+    }
+
+    /// @param leaderEpoch the epoch under which the source's leader has reported its log start
+    Outcome onSourceStart(int leaderEpoch) {
         Invariant.check(step instanceof ReadingStart, "the log start is read in %s", step);
-        return continueWith(new Probing());
+        return history.onLeaderEpoch(leaderEpoch) || topic.hasSourceId()
+                ? continueWith(new Probing(history.isUninterrupted()))
+                : history.onLowerEpoch(leaderEpoch);
     }
 
-    Outcome onProbed() {
-        Invariant.check(step instanceof Probing, "the copy is probed in %s", step);
-        return known.end() == 0 ? Outcome.FINISHED : continueWith(new ReadingTail());
+    Outcome onCopyEnd() {
+        if (!(step instanceof Probing(boolean isStartTrusted))) {
+            throw unexpected("the copy is probed");
+        }
+        return known.end() == 0 ? checkTopic() : continueWith(new ReadingTail(isStartTrusted));
     }
 
-    Outcome onFetched(Fetched fetched, CopiedTopic topic) {
-        emptyFetches.onFetched(fetched);
-        if (step instanceof ReadingTail) {
-            return readTail(fetched);
+    Outcome onFetched(Fetched fetched) {
+        if (step instanceof ReadingTail(boolean isStartTrusted)) {
+            return readTail(fetched, isStartTrusted);
         }
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
             return history.onOutOfRange(offset(), known.end());
         }
         return switch (step) {
-            case Comparing(var tail) -> compare(tail, fetched, topic);
+            case Comparing(var tail) -> compare(tail, fetched);
+            case DatingStart(var tail) -> dateStart(tail, fetched);
             case CheckingEnd _ -> {
                 history.resetGrace();
                 yield new Outcome.Retry(Fetched.notCommitted(known.next()));
             }
-            default -> throw new BrokenInvariantException("records are fetched in " + step);
+            default -> throw unexpected("records are fetched");
         };
     }
 
-    private Outcome readTail(Fetched fetched) {
+    private Outcome readTail(Fetched fetched, boolean isStartTrusted) {
+        BatchFingerprint tail;
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-            return onTail(known.end(), BatchFingerprint.NONE);
+            known.targetStart = known.end();
+            tail = BatchFingerprint.NONE;
+        } else if (fetched.firstBatch() instanceof RecordBatchView last) {
+            known.targetStart = fetched.logStart();
+            tail = BatchFingerprint.of(last.slice(), known.end());
+        } else if (fetched.isWithheldAgain()) {
+            // A crash can leave an empty segment on the target after copied offsets that have no
+            // records. The source can prove that, by returning a later batch.
+            known.targetStart = fetched.logStart();
+            tail = BatchFingerprint.UNREAD;
+        } else {
+            return Outcome.UNFINISHED;
         }
-        RecordBatchView last = fetched.firstBatch();
-        if (last != null) {
-            return onTail(fetched.logStart(), BatchFingerprint.of(last.slice(), known.end()));
-        }
-        // A crash can leave an empty segment on the target after copied offsets that have no
-        // records, whatever the cleanup policy.
-        return fetched.highWatermark() >= known.end() && emptyFetches.confirmsGap(fetched)
-                ? onTail(fetched.logStart(), BatchFingerprint.NONE)
-                : Outcome.UNFINISHED;
-    }
-
-    private Outcome onTail(long logStart, BatchFingerprint tail) {
-        known.targetStart = logStart;
         if (known.isOvertaken()) {
-            return Outcome.halt(
-                    "offsets %s to %s were deleted on the source before they were copied",
-                    known.end(), known.sourceStart - 1);
+            return topic.hasSourceId() || isStartTrusted || isExpendable(tail)
+                    ? checkTopic()
+                    : continueWith(new DatingStart(tail));
         }
         return history.knowsEpochAt(known.end())
                 ? continueWith(new CheckingEpoch(tail))
                 : beginComparison(tail);
     }
 
+    /// Whether the copy's records may be deleted even if the source topic was recreated: there are
+    /// none, or the topic from which they were copied would no longer have them either.
+    private boolean isExpendable(BatchFingerprint tail) {
+        return !known.hasRecords()
+                || topic.isRepartitionTopic()
+                || topic.hasExpired(tail.timestampMs(), clock.wallMs());
+    }
+
+    /// Accepts a source without a topic ID if its first batch is newer than the copy, but older
+    /// than the time at which the topic was last seen. A recreated topic has only later batches.
+    private Outcome dateStart(BatchFingerprint tail, Fetched fetched) {
+        RecordBatchView first = fetched.firstBatch();
+        if (first == null && fetched.highWatermark() > known.sourceStart) {
+            return fetched.withoutBatch(known.sourceStart);
+        }
+        return first != null
+                        && first.maxTimestamp() > tail.timestampMs()
+                        && first.maxTimestamp() < history.lastSeenMs(topic.mirror())
+                ? pass()
+                : Outcome.halt(
+                        "offsets %s to %s were deleted on the source before they were copied, and without a topic ID it may be a recreated topic",
+                        known.end(), known.sourceStart - 1);
+    }
+
     /// @param epochEnd where the last copied epoch ends on the source, or -1 if that is unknown
     Outcome onEpochEnd(long epochEnd) {
         if (!(step instanceof CheckingEpoch(var tail))) {
-            throw new BrokenInvariantException("an epoch is checked in " + step);
+            throw unexpected("an epoch is checked");
         }
         return history.isTruncated(epochEnd)
                 ? Outcome.halt(
@@ -148,38 +190,61 @@ final class HistoryCheck {
     }
 
     private Outcome beginComparison(BatchFingerprint tail) {
-        return known.sourceStart < known.end()
-                ? continueWith(new Comparing(tail))
-                : Outcome.FINISHED;
+        return known.sourceStart < known.end() ? continueWith(new Comparing(tail)) : checkTopic();
     }
 
-    private Outcome compare(BatchFingerprint tail, Fetched fetched, CopiedTopic topic) {
+    private Outcome compare(BatchFingerprint tail, Fetched fetched) {
         RecordBatchView batch = fetched.firstBatch();
-        if (batch != null) {
-            RewrittenBatches first =
-                    requireNonNull(
-                            RewrittenBatches.rewrite(
-                                    batch.slice(), 0, fetched.leaderEpoch(), topic.mirror()));
-            if (tail.contradicts(batch, first.bytes(), known.end(), topic.isCompacted())) {
-                return Outcome.halt(
-                        "the source's records before offset %s differ from the copy", known.end());
-            }
-            if (first.end() == known.end()) {
-                history.onCopied(first.sourceEpoch(), known.end());
-            }
-        } else if (fetched.highWatermark() < known.end()) {
-            return continueWith(new CheckingEnd());
-        } else if (!emptyFetches.confirmsGap(fetched)) {
-            return Outcome.UNFINISHED;
-        } else if (!topic.isCompacted()) {
-            return EmptyFetches.withoutCompaction(offset());
+        if (batch == null) {
+            return fetched.highWatermark() < known.end()
+                    ? continueWith(new CheckingEnd())
+                    : fetched.withoutBatch(offset());
         }
-        known.sourceEnd = fetched.highWatermark();
+        RewrittenBatches first =
+                requireNonNull(
+                        RewrittenBatches.rewrite(
+                                batch.slice(), 0, fetched.leaderEpoch(), topic.mirror()));
+        if (tail.contradicts(batch, first.bytes(), known.end(), topic.isCompacted())) {
+            return Outcome.halt(
+                    "the source's records before offset %s differ from the copy", known.end());
+        }
+        if (first.end() == known.end()) {
+            if (tail.equals(BatchFingerprint.UNREAD)) {
+                return Outcome.retry(
+                        "The target returns no records for offset %s, although the source has some",
+                        offset());
+            }
+            history.onCopied(first.sourceEpoch(), known.end());
+        }
+        known.onSourceEnd(fetched.highWatermark(), clock.monotonicMs());
+        return fetched.hasTopicId() ? pass() : checkTopic();
+    }
+
+    /// Checks the topic ID last. If it is still the same, all earlier responses were about the
+    /// copied topic, although their requests had only its name.
+    private Outcome checkTopic() {
+        return topic.hasSourceId() ? continueWith(new CheckingTopic()) : pass();
+    }
+
+    Outcome onTopicId(Uuid topicId) {
+        Invariant.check(step instanceof CheckingTopic, "the topic ID is read in %s", step);
+        // Only wait, because one broker may be wrong. The mirror halts once all of them agree.
+        return topicId.equals(topic.mirror().sourceTopicId())
+                ? pass()
+                : Outcome.retry("The source's leader has another topic of that name: %s", topicId);
+    }
+
+    private Outcome pass() {
+        history.onVerified(sentMs);
         return Outcome.FINISHED;
     }
 
     private Outcome continueWith(Step next) {
         step = next;
         return Outcome.UNFINISHED;
+    }
+
+    private BrokenInvariantException unexpected(String event) {
+        return new BrokenInvariantException(event + " in " + step);
     }
 }

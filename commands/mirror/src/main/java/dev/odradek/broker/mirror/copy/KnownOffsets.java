@@ -1,5 +1,6 @@
 package dev.odradek.broker.mirror.copy;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.wire.CopyWrite;
 
 /// The latest offsets that the leaders of a partition have reported. They outlive each [CopyState].
@@ -8,12 +9,25 @@ final class KnownOffsets {
     long sourceStart;
     long sourceEnd = -1;
 
+    /// The monotonic time at which the source last reported its end.
+    long sourceEndMs;
+
     /// The source's high watermark when this copier began the partition. It marks the end of the
     /// initial copy, because the current end of a busy source may never be reached.
     long firstEnd = -1;
 
     long targetStart;
     CopyWrite position = new CopyWrite(-1, -1);
+
+    void onSourceEnd(long offset, long nowMs) {
+        sourceEnd = offset;
+        sourceEndMs = nowMs;
+    }
+
+    void onWritten(long newEnd) {
+        Invariant.check(newEnd > end(), "a write ends at %s, within the copy", newEnd);
+        position = new CopyWrite(position.leaderEpoch(), newEnd);
+    }
 
     /// Returns the committed end offset of the copy.
     long end() {
@@ -29,9 +43,9 @@ final class KnownOffsets {
         return targetStart < end();
     }
 
-    /// Whether the source has deleted offsets that the copy has not reached.
+    /// Whether the copy has begun, and the source has deleted offsets that it has not reached.
     boolean isOvertaken() {
-        return sourceStart > end();
+        return end() > 0 && sourceStart > end();
     }
 
     /// Whether the initial copy has many offsets left after `offset`.

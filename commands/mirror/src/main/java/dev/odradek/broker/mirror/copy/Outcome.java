@@ -1,11 +1,13 @@
 package dev.odradek.broker.mirror.copy;
 
 import com.google.errorprone.annotations.FormatMethod;
+import org.jspecify.annotations.Nullable;
 
 /// The effect of a response on the [CopyState] in which its request was sent.
 sealed interface Outcome {
     Outcome UNFINISHED = new Unfinished();
     Outcome FINISHED = new Finished();
+    Outcome VERIFY_AGAIN = new Retry(null);
 
     /// The state needs more requests.
     record Unfinished() implements Outcome {}
@@ -17,7 +19,9 @@ sealed interface Outcome {
     record Wait(String reason) implements Outcome {}
 
     /// The copy must be verified again after a backoff.
-    record Retry(String reason) implements Outcome {}
+    ///
+    /// @param reason the problem to report, or null if there is none
+    record Retry(@Nullable String reason) implements Outcome {}
 
     /// Copying must end permanently.
     record Halt(String reason) implements Outcome {}

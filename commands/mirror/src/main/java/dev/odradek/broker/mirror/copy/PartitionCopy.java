@@ -14,6 +14,7 @@ import dev.odradek.broker.mirror.copy.CopyState.Copying;
 import dev.odradek.broker.mirror.copy.CopyState.Halted;
 import dev.odradek.broker.mirror.copy.CopyState.Leaders;
 import dev.odradek.broker.mirror.copy.CopyState.Reverifying;
+import dev.odradek.broker.mirror.copy.CopyState.Skipping;
 import dev.odradek.broker.mirror.copy.CopyState.Transferring;
 import dev.odradek.broker.mirror.copy.CopyState.Verifying;
 import dev.odradek.broker.mirror.copy.CopyState.WithoutLeaders;
@@ -23,10 +24,13 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.DecompressionLimitException;
 import dev.odradek.wire.compress.MalformedCompressionException;
+import dev.odradek.wire.message.DescribeProducersResponse.ProducerState;
 import dev.odradek.wire.record.MalformedBatchException;
 import dev.odradek.wire.record.OversizedRecordException;
 import io.netty.buffer.ByteBuf;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,11 +41,16 @@ import org.jspecify.annotations.Nullable;
 /// discards what it has fetched and verifies the copy again.
 @OwnedBy("the command's event loop")
 final class PartitionCopy {
+    /// The age up to which the source's end offset is used for the lag.
+    private static final long CURRENT_MS_MAX = 15_000;
+
     private final TopicPartition id;
     private final Clock clock;
     private final Set<CopyCall> inFlight = EnumSet.noneOf(CopyCall.class);
     private final ExponentialBackoff backoff = new ExponentialBackoff(100, 3_000);
     private final KnownOffsets known = new KnownOffsets();
+    private final FetchMode fetchMode = new FetchMode();
+    private final SkippedRecords skipped = new SkippedRecords();
     private final CatchUpTime caughtUp;
     private final SourceHistory history;
     private CopyState state = new WithoutLeaders();
@@ -87,9 +96,13 @@ final class PartitionCopy {
             return;
         }
         var leaders = new Leaders(from, to);
+        if (state instanceof Active active && active.leaders().equals(leaders)) {
+            return;
+        }
+        fetchMode.onNewLeader();
         if (state instanceof BackingOff waiting) {
             state = new BackingOff(leaders, waiting.untilMs());
-        } else if (!(state instanceof Active active && active.leaders().equals(leaders))) {
+        } else {
             verify(leaders);
         }
     }
@@ -100,7 +113,8 @@ final class PartitionCopy {
                     case WithoutLeaders _, Halted _ -> false;
                     case BackingOff waiting ->
                             call == CopyCall.READ_START && nowMs >= waiting.untilMs();
-                    case Checking checking -> call == checking.check().call();
+                    case Checking _ -> call == state.check().call();
+                    case Skipping(_, var skip) -> call == skip.call();
                     case AwaitingTurn(_, var transfer) ->
                             !call.readsNewRecords() && transfer.needs(call, inFlight, nowMs);
                     case Copying(_, var transfer) -> transfer.needs(call, inFlight, nowMs);
@@ -110,7 +124,10 @@ final class PartitionCopy {
     /// Marks a request of this kind as in flight, and returns the token to pass to [#complete].
     int begin(CopyCall call) {
         if (state instanceof BackingOff) {
-            verify(leaders());
+            verify(state.leaders());
+        }
+        if (state instanceof Checking checking) {
+            checking.check().onSent();
         }
         Invariant.check(inFlight.add(call), "%s has two %s requests in flight", id, call);
         return attempt;
@@ -124,9 +141,11 @@ final class PartitionCopy {
 
     /// Returns the offset that the request for `call` fetches from, or deletes records up to.
     long offset(CopyCall call) {
-        return state instanceof Checking checking
-                ? checking.check().offset()
-                : transfer().offset(call);
+        return switch (state) {
+            case Checking _ -> state.check().offset();
+            case Skipping(_, var skip) -> skip.offset();
+            default -> state.transfer().offset(call);
+        };
     }
 
     void onSourceStart(long offset) {
@@ -138,7 +157,11 @@ final class PartitionCopy {
             history.resetGrace();
         }
         known.sourceStart = offset;
-        apply(check().onSourceStart());
+        apply(state.check().onSourceStart(state.leaders().source().epoch()));
+    }
+
+    void onSourceEnd(long offset) {
+        state.transfer().onSourceEnd(Math.max(offset, known.sourceEnd));
     }
 
     void onProbed(CopyWrite committed) {
@@ -146,27 +169,51 @@ final class PartitionCopy {
             known.position = committed;
             known.targetStart = Math.min(known.targetStart, known.end());
             caughtUp.onCopied(known.end());
-            apply(check.onProbed());
+            apply(check.onCopyEnd());
         } else if (committed.equals(known.position)) {
-            transfer().postponeProbe();
+            state.transfer().postponeProbe();
         } else {
-            verify(leaders());
+            verify(state.leaders());
         }
     }
 
     void onEpochEnd(long epochEnd) {
-        apply(check().onEpochEnd(epochEnd));
+        apply(state.check().onEpochEnd(epochEnd));
+    }
+
+    void onTopicId(Uuid topicId) {
+        apply(state.check().onTopicId(topicId));
+    }
+
+    void onProducers(List<ProducerState> producers) {
+        apply(state.skip().onProducers(producers));
+    }
+
+    /// @param fetchedEnd the offset up to which batches were fetched before the request was sent
+    void onRetention(Map<String, String> configs, long fetchedEnd) {
+        topic.tombstones().onSource(configs, clock.wallMs());
+        apply(state.transfer().checkGaps(fetchedEnd, topic));
+    }
+
+    void onServed() {
+        servedNanos = clock.nanoTime();
+    }
+
+    void onRedirected(CopyCall call) {
+        fetchMode.onRedirected(call);
+        // The next fetches have no topic ID, so they need a recent proof that it is the same.
+        verify(state.leaders());
     }
 
     void onFetched(CopyCall call, Fetched fetched) {
-        if (fetched.isFirst() || fetched.firstBatch() != null) {
-            servedNanos = clock.nanoTime();
-        }
+        fetchMode.onFetched(call, fetched);
         try {
             apply(
-                    call.readsNewRecords()
-                            ? transfer().onFetched(fetched, topic)
-                            : check().onFetched(fetched, topic));
+                    switch (state) {
+                        case Checking _ -> state.check().onFetched(fetched);
+                        case Skipping(_, var skip) -> skip.onFetched(fetched, topic.mirror());
+                        default -> state.transfer().onFetched(fetched, topic.mirror());
+                    });
         } catch (MalformedBatchException
                 | MalformedCompressionException
                 | DecompressionLimitException
@@ -178,9 +225,12 @@ final class PartitionCopy {
     }
 
     void onWritten() {
-        transfer().onWritten();
+        Outcome outcome =
+                state instanceof Skipping(_, var skip)
+                        ? skip.onWritten()
+                        : state.transfer().onWritten();
         onProgress();
-        apply(Outcome.UNFINISHED);
+        apply(outcome);
     }
 
     /// Handles a write of which the target's leader has appended only the first batches. The copy
@@ -192,13 +242,19 @@ final class PartitionCopy {
 
     void onTrimmed(long offset) {
         known.targetStart = offset;
-        transfer().onTrimEnded(null);
+        if (state instanceof Skipping(_, var skip)) {
+            apply(skip.onCleared());
+        } else {
+            state.transfer().onTrimEnded(null);
+        }
     }
 
     void onFailure(CopyCall call, String reason) {
-        if (call == CopyCall.TRIM) {
-            // Keep copying although DeleteRecords failed: records matter more than the log start.
-            transfer().onTrimEnded(reason);
+        // Records matter more than the log start and the lag, so copying continues without those.
+        if (call == CopyCall.TRIM && state instanceof Transferring) {
+            state.transfer().onTrimEnded(reason);
+        } else if (call == CopyCall.READ_END) {
+            state.transfer().postponeEndRead();
         } else {
             retry(reason);
         }
@@ -216,29 +272,31 @@ final class PartitionCopy {
             if (transfer.needsTurn()) {
                 obstacle = null;
                 state = new AwaitingTurn(leaders, transfer);
-            } else if (transfer.needsVerification() && known.end() == 0) {
-                resume(leaders, transfer);
             } else if (transfer.needsVerification()) {
-                state =
-                        new Reverifying(
-                                leaders, HistoryCheck.ofKnownCopy(known, history), transfer);
+                var check = new HistoryCheck(topic, known, history, clock);
+                state = new Reverifying(leaders, check, transfer);
+                apply(check.beginAtCopyEnd());
             }
         }
     }
 
     private void finish() {
         switch (state) {
-            case Verifying _ -> resume(leaders(), new Transfer(known, history, caughtUp, clock));
-            case Reverifying(var leaders, _, var transfer) -> resume(leaders, transfer);
+            case Verifying(var leaders, _) when known.isOvertaken() -> {
+                skipped.onSkip(id, known.end(), known.sourceStart);
+                state = new Skipping(leaders, new LogStartSkip(known));
+            }
+            case Verifying _, Skipping _ ->
+                    state =
+                            new Copying(
+                                    state.leaders(), new Transfer(known, history, caughtUp, clock));
+            case Reverifying(var leaders, _, var transfer) -> {
+                transfer.onVerified();
+                state = new Copying(leaders, transfer);
+            }
             case Copying _ -> onProgress();
-            default -> throw unexpected("a request finishes");
+            default -> throw new BrokenInvariantException(id + " finishes in " + state);
         }
-    }
-
-    private void resume(Leaders leaders, Transfer transfer) {
-        history.onVerified();
-        transfer.onVerified();
-        state = new Copying(leaders, transfer);
     }
 
     private void onProgress() {
@@ -253,7 +311,7 @@ final class PartitionCopy {
     ///   making progress
     void retry(@Nullable String reason) {
         obstacle = reason;
-        restartAs(new BackingOff(leaders(), clock.monotonicMs() + backoff.onFailure()));
+        restartAs(new BackingOff(state.leaders(), clock.monotonicMs() + backoff.onFailure()));
     }
 
     /// Ends the copying of this partition permanently.
@@ -262,7 +320,7 @@ final class PartitionCopy {
     }
 
     private void verify(Leaders leaders) {
-        restartAs(new Verifying(leaders, HistoryCheck.ofUnknownCopy(known, history)));
+        restartAs(new Verifying(leaders, new HistoryCheck(topic, known, history, clock)));
     }
 
     /// Leaves the current state, and ignores the responses to its requests.
@@ -273,6 +331,7 @@ final class PartitionCopy {
                 id);
         attempt++;
         inFlight.clear();
+        fetchMode.onRestart();
         caughtUp.onDiscarded();
         state = next;
     }
@@ -294,22 +353,13 @@ final class PartitionCopy {
 
     void admit() {
         Invariant.check(awaitsTurn(), "%s gets a turn in state %s", id, state);
-        transfer().admit();
-        state = new Copying(leaders(), transfer());
+        state.transfer().admit();
+        state = new Copying(state.leaders(), state.transfer());
         turns++;
     }
 
     int turns() {
         return turns;
-    }
-
-    /// Whether the source has withheld records that must exist, as it does if a remote read times
-    /// out.
-    boolean isSlowToRead() {
-        return !isCompacted()
-                && (state instanceof Checking checking
-                        ? checking.check().hasEmptyFetches()
-                        : transfer().hasEmptyFetches());
     }
 
     CopyProgress progress() {
@@ -320,7 +370,9 @@ final class PartitionCopy {
                 known.sourceEnd,
                 caughtUpMs(),
                 transfer != null && transfer.isVerified(),
-                reason == null && transfer != null ? transfer.trimFailure() : reason);
+                reason == null && transfer != null ? transfer.trimFailure() : reason,
+                reason == null && clock.monotonicMs() - known.sourceEndMs <= CURRENT_MS_MAX,
+                skipped.count());
     }
 
     long caughtUpMs() {
@@ -340,11 +392,15 @@ final class PartitionCopy {
     }
 
     boolean needsMetadata() {
-        return obstacle != null && !(state instanceof Halted);
+        return obstacle != null && !fetchMode.isWithheld() && !(state instanceof Halted);
     }
 
     LeaderRoute route(CopyCall call) {
-        return call.isForTarget() ? leaders().target() : leaders().source();
+        return call.isForTarget() ? state.leaders().target() : state.leaders().source();
+    }
+
+    FetchMode fetchMode() {
+        return fetchMode;
     }
 
     TopicPartition id() {
@@ -356,7 +412,9 @@ final class PartitionCopy {
     }
 
     ByteBuf nextWrite() {
-        return transfer().nextWrite();
+        return state instanceof Skipping(_, var skip)
+                ? skip.nextWrite()
+                : state.transfer().nextWrite();
     }
 
     int copiedEpoch() {
@@ -371,30 +429,5 @@ final class PartitionCopy {
 
     @Nullable String haltReason() {
         return state instanceof Halted halted ? halted.reason() : null;
-    }
-
-    private Leaders leaders() {
-        if (state instanceof Active active) {
-            return active.leaders();
-        }
-        throw unexpected("a leader is needed");
-    }
-
-    private HistoryCheck check() {
-        if (state instanceof Checking checking) {
-            return checking.check();
-        }
-        throw unexpected("the history is checked");
-    }
-
-    private Transfer transfer() {
-        if (state instanceof Transferring running) {
-            return running.transfer();
-        }
-        throw unexpected("records are transferred");
-    }
-
-    private BrokenInvariantException unexpected(String event) {
-        return new BrokenInvariantException("%s: %s in state %s".formatted(id, event, state));
     }
 }

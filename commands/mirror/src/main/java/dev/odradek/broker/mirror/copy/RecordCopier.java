@@ -6,17 +6,14 @@ import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.time.Clock;
 import dev.odradek.base.time.RateLimiter;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
-import dev.odradek.broker.peer.PeerChannel;
-import dev.odradek.broker.peer.VersionCap;
+import dev.odradek.broker.mirror.copy.CopyConnection.Destination;
 import dev.odradek.metadata.TopicMirror;
-import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,51 +41,10 @@ public final class RecordCopier implements AutoCloseable {
     /// response has room for the batches of only a few partitions.
     private static final int TAILS_PER_FETCH = 64;
 
-    private static final int FETCH_BYTES_MAX = 3 << 20;
     private static final long TICK_MS = 100;
     private static final long REFRESH_MS = 1_000;
-    private static final long IDLE_CONNECTION_MS = 60_000;
-
-    /// The minimum time between two polls of a broker for new records. A poll lists all partitions
-    /// that have caught up, so one active partition must not cause a new poll for each record.
-    private static final long POLL_INTERVAL_MS = 50;
 
     private static final List<CopyCall> CALLS = List.of(CopyCall.values());
-    private static final VersionCap WITHOUT_TOPIC_IDS =
-            api -> api.key() == ApiKey.FETCH ? 12 : api.highestVersion();
-
-    private record Destination(CopyCall call, PeerAddress broker, boolean hasTopicIds) {
-        static Destination of(CopyCall call, PartitionCopy copy) {
-            LeaderRoute route = copy.route(call);
-            return new Destination(call, route.broker(), !route.topicId().isZero());
-        }
-    }
-
-    private static final class Connection {
-        final PeerChannel channel;
-        final Set<PartitionCopy> queued = new LinkedHashSet<>();
-        long readyAtMs = Long.MIN_VALUE;
-        int fetchBytesMax = FETCH_BYTES_MAX;
-
-        Connection(PeerChannel channel) {
-            this.channel = channel;
-        }
-
-        boolean hasWork() {
-            return readyAtMs == Long.MAX_VALUE || !queued.isEmpty();
-        }
-
-        /// Halves the fetch size if a quota has caused an empty response, and otherwise increases
-        /// it slowly. Old Kafka releases never serve a fetch that exceeds the quota of a whole
-        /// window.
-        void adaptFetchSize(boolean isWithheld) {
-            fetchBytesMax =
-                    Math.clamp(
-                            isWithheld ? fetchBytesMax / 2 : fetchBytesMax * 9L / 8,
-                            1 << 10,
-                            FETCH_BYTES_MAX);
-        }
-    }
 
     private final RemoteCluster source;
     private final RemoteCluster target;
@@ -96,10 +52,12 @@ public final class RecordCopier implements AutoCloseable {
     private final long bytesPerSecond;
     private final BiConsumer<String, String> onHalt;
     private final RateLimiter rate = new RateLimiter(2 * TICK_MS, Long.MAX_VALUE);
-    private final Map<Destination, Connection> connections = new LinkedHashMap<>();
+    private final Map<Destination, CopyConnection> connections = new LinkedHashMap<>();
     private final Map<RemoteCluster, Long> refreshAtMs = new HashMap<>();
     private final Set<PartitionCopy> halted = new HashSet<>();
     private final Set<PartitionCopy> buffering = new HashSet<>();
+    private final BlockedPartitions blocked = new BlockedPartitions();
+    private Set<String> uncopiedTopics = Set.of();
     private SortedMap<TopicPartition, PartitionCopy> partitions = new TreeMap<>();
     private @Nullable ScheduledTask timer;
     private int bufferBytesPerBroker;
@@ -146,6 +104,17 @@ public final class RecordCopier implements AutoCloseable {
         followLeaders();
     }
 
+    /// Replaces the names that [#uncopiedTopics()] returns.
+    public void leaveUncopied(Collection<String> topics) {
+        uncopiedTopics = Set.copyOf(topics);
+    }
+
+    /// Returns the topics that should be copied but are not, such as halted ones. Their lag is
+    /// unknown, and [#progress] does not list them.
+    public Set<String> uncopiedTopics() {
+        return uncopiedTopics;
+    }
+
     public SortedMap<TopicPartition, CopyProgress> progress() {
         var progress = new TreeMap<TopicPartition, CopyProgress>();
         partitions.forEach((id, copy) -> progress.put(id, copy.progress()));
@@ -180,8 +149,11 @@ public final class RecordCopier implements AutoCloseable {
             }
         }
         bufferBytesPerBroker = BUFFER_BYTES / Math.max(1, targets.size());
-        // Empty the request queues: tick() queues the partitions again, for their current leaders.
+        // Queue the partitions again, for their current leaders.
         connections.values().forEach(connection -> connection.queued.clear());
+        if (!closed) {
+            enqueue(partitions.values());
+        }
         tickIn(0);
     }
 
@@ -199,7 +171,8 @@ public final class RecordCopier implements AutoCloseable {
         enqueue(partitions.values());
         enqueue(FirstCopies.admit(partitions.values()));
         dispatch();
-        closeIdleConnections(clock.monotonicMs());
+        connections.values().removeIf(connection -> connection.closeIfIdle(clock.monotonicMs()));
+        blocked.report(partitions.values(), clock.monotonicMs());
         if (partitions.values().stream().anyMatch(PartitionCopy::needsMetadata)) {
             refresh(source);
             refresh(target);
@@ -230,10 +203,10 @@ public final class RecordCopier implements AutoCloseable {
                         || rate.waitMs(0, (double) bytesPerSecond, clock.nanoTime()) == 0;
         Set<PeerAddress> full = fullTargets();
         connections.forEach((to, connection) -> {
-            if (nowMs >= connection.readyAtMs && (isWithinRate || !to.call.readsNewRecords())) {
-                List<PartitionCopy> due = takeDue(to.call, connection.queued, full, nowMs);
+            if (connection.isReady(nowMs) && (isWithinRate || !to.call().readsNewRecords())) {
+                List<PartitionCopy> due = takeDue(to.call(), connection.queued, full, nowMs);
                 if (!due.isEmpty()) {
-                    send(to.call, connection, due, nowMs);
+                    send(connection, due, nowMs);
                 }
             }
         });
@@ -271,22 +244,34 @@ public final class RecordCopier implements AutoCloseable {
         return due;
     }
 
-    private void send(CopyCall call, Connection connection, List<PartitionCopy> due, long nowMs) {
-        connection.readyAtMs = Long.MAX_VALUE;
+    private void send(CopyConnection connection, List<PartitionCopy> due, long nowMs) {
+        CopyCall call = connection.destination.call();
+        connection.onSent();
         List<PartitionCopy> withTurn = due.stream().filter(PartitionCopy::hasTurn).toList();
         Exchange.Listener listener =
                 (throttleMs, recordBytes) -> {
-                    long earliestMs = call == CopyCall.POLL ? nowMs + POLL_INTERVAL_MS : nowMs;
-                    connection.readyAtMs = Math.max(earliestMs, clock.monotonicMs() + throttleMs);
-                    connection.adaptFetchSize(throttleMs > 0 && recordBytes == 0);
                     count(call, recordBytes);
                     due.forEach(this::reportHalt);
                     // Continue in a new task, because a channel may fail a request at once, and so
-                    // call this listener while dispatch() iterates over the connections.
-                    var _ = source.loop().schedule(0, () -> continueWith(due, withTurn));
+                    // call this listener while dispatch() iterates over the connections. The
+                    // connection stays busy until its partitions are queued again, since a poll
+                    // without them would remove them from the fetch session.
+                    Runnable next =
+                            () -> {
+                                connection.onDone(
+                                        nowMs, clock.monotonicMs(), throttleMs, recordBytes);
+                                continueWith(due, withTurn);
+                            };
+                    var _ = source.loop().schedule(0, next);
                 };
-        int bytes = Math.min(fetchBytes(call), connection.fetchBytesMax);
-        new Exchange(call, due, connection.channel, listener).start(bytes, clock.wallMs());
+        if (call.isFetch()) {
+            int bytes = Math.min(fetchBytes(call), connection.fetchBytesMax());
+            new FetchExchange(connection, due, listener, bytes, clock.wallMs()).start();
+        } else if (call.isForTarget()) {
+            new TargetExchange(connection, due, listener).start();
+        } else {
+            new SourceQuery(connection, due, listener).start();
+        }
     }
 
     private void continueWith(List<PartitionCopy> served, List<PartitionCopy> hadTurn) {
@@ -303,20 +288,18 @@ public final class RecordCopier implements AutoCloseable {
     private int fetchBytes(CopyCall call) {
         long brokers =
                 connections.entrySet().stream()
-                        .filter(each -> each.getKey().call == call && each.getValue().hasWork())
+                        .filter(each -> each.getKey().call() == call && each.getValue().hasWork())
                         .count();
         long roundBytes =
                 bytesPerSecond == 0 ? ROUND_BYTES : Math.min(ROUND_BYTES, bytesPerSecond / 2);
-        int bytes = Math.clamp(roundBytes / brokers, 1, FETCH_BYTES_MAX);
+        int bytes = Math.clamp(roundBytes / brokers, 1, CopyConnection.FETCH_BYTES_MAX);
         // POLL and the fetches that verify a copy get a quarter of the fetch size. A partition that
         // has more records than POLL returns continues with FETCH.
         return call == CopyCall.FETCH ? bytes : Math.ceilDiv(bytes, 4);
     }
 
-    private Connection connect(Destination to) {
-        RemoteCluster cluster = to.call.isForTarget() ? target : source;
-        return new Connection(
-                cluster.open(to.broker, to.hasTopicIds ? VersionCap.STABLE : WITHOUT_TOPIC_IDS));
+    private CopyConnection connect(Destination to) {
+        return new CopyConnection(to.call().isForTarget() ? target : source, to);
     }
 
     private void count(CopyCall call, long recordBytes) {
@@ -354,20 +337,6 @@ public final class RecordCopier implements AutoCloseable {
                             refreshAtMs.put(cluster, clock.monotonicMs() + REFRESH_MS);
                             followLeaders();
                         });
-    }
-
-    private void closeIdleConnections(long nowMs) {
-        connections
-                .values()
-                .removeIf(connection -> {
-                    boolean isIdle =
-                            !connection.hasWork()
-                                    && connection.readyAtMs < nowMs - IDLE_CONNECTION_MS;
-                    if (isIdle) {
-                        connection.channel.close();
-                    }
-                    return isIdle;
-                });
     }
 
     @Override

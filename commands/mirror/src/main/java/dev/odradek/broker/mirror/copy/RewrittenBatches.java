@@ -2,9 +2,11 @@ package dev.odradek.broker.mirror.copy;
 
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.message.DescribeProducersResponse.ProducerState;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.LegacyBatches;
 import dev.odradek.wire.record.MalformedBatchException;
 import dev.odradek.wire.record.RecordBatchBuilder;
@@ -12,6 +14,7 @@ import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /// Batches of the source, rewritten for appending to the mirror at the same offsets: they are in
@@ -29,6 +32,26 @@ record RewrittenBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGap
     static RewrittenBatches gapUntil(long end) {
         ByteBuf bytes = Unpooled.buffer(BatchLayout.HEADER_BYTES);
         writeEmpty(end - 1, bytes);
+        return new RewrittenBatches(bytes, end, BatchLayout.NO_LEADER_EPOCH, true);
+    }
+
+    /// Returns abort markers for the producers' transactions, at the last offsets before `end`.
+    /// Like the other batches that have no original, they have no timestamp.
+    static RewrittenBatches abortsUntil(long end, Collection<ProducerState> producers) {
+        ByteBuf bytes = Unpooled.buffer();
+        long offset = end - producers.size();
+        for (ProducerState producer : producers) {
+            try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
+                batch.baseOffset(offset++)
+                        .producer(
+                                producer.producerId(),
+                                (short) producer.producerEpoch(),
+                                BatchLayout.NO_SEQUENCE);
+                var abort = new EndTxnMarker(false, Math.max(0, producer.coordinatorEpoch()));
+                ControlRecords.append(batch, BatchLayout.NO_TIMESTAMP, abort);
+                batch.finish();
+            }
+        }
         return new RewrittenBatches(bytes, end, BatchLayout.NO_LEADER_EPOCH, true);
     }
 

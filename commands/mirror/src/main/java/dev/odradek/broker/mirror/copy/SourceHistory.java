@@ -1,13 +1,14 @@
 package dev.odradek.broker.mirror.copy;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.metadata.TopicMirror;
 import org.jspecify.annotations.Nullable;
 
 /// The observations of a source partition with which a copier detects that its history has changed.
 /// They outlive each [CopyState], but not the process.
 final class SourceHistory {
-    /// How long the source may look shorter than the copy before copying ends permanently. A
-    /// deposed leader also looks too short, until the metadata names its successor.
+    /// How long the source may look shorter or older than the copy before copying ends permanently.
+    /// A deposed leader also looks like that, until the metadata names its successor.
     static final long SHORT_SOURCE_GRACE_MS = 30_000;
 
     /// The longest time between two fetch responses in which the source topic is assumed not to
@@ -20,8 +21,10 @@ final class SourceHistory {
     private final Clock clock;
     private @Nullable LeaderRoute leader;
     private long shortSinceMs = NEVER;
-    private long observedMs;
-    private boolean mayBeRecreated;
+    private int highestEpoch = -1;
+
+    /// The monotonic time at which the source last had the copied topic for certain.
+    private long confirmedMs;
 
     // The source's last leader epoch that is known to be in the copy, and the offset up to which
     // that epoch is copied.
@@ -30,6 +33,8 @@ final class SourceHistory {
 
     SourceHistory(Clock clock) {
         this.clock = clock;
+        // The start of the wall clock, that is, never.
+        this.confirmedMs = clock.monotonicMs() - clock.wallMs();
     }
 
     void onLeader(@Nullable LeaderRoute current) {
@@ -39,37 +44,66 @@ final class SourceHistory {
         leader = current;
     }
 
-    void onVerified() {
-        observedMs = clock.monotonicMs();
-        mayBeRecreated = false;
+    /// Notes that the source's leader has accepted a request with this epoch. Returns false if the
+    /// partition had a higher one before. A recreated topic counts from 0 again.
+    boolean onLeaderEpoch(int epoch) {
+        highestEpoch = Math.max(highestEpoch, epoch);
+        return epoch < 0 || epoch == highestEpoch;
     }
 
-    /// Handles a source that lacks `offset`, and ends copying permanently if that lasts for the
-    /// grace period. If retention has deleted the offset instead, the retry finds a new log start
-    /// offset, which resets that period.
+    /// @param timeMs the monotonic time of the last request of a [HistoryCheck] that has passed
+    void onVerified(long timeMs) {
+        confirmedMs = timeMs;
+    }
+
+    /// Handles a source that lacks `offset`. If retention has deleted it, the retry finds a new log
+    /// start offset, which resets the grace period.
     Outcome onOutOfRange(long offset, long copiedEnd) {
-        shortSinceMs = Math.min(shortSinceMs, clock.monotonicMs());
-        return clock.monotonicMs() - shortSinceMs >= SHORT_SOURCE_GRACE_MS
+        return hasGraceEnded()
                 ? Outcome.halt(
                         "the source is shorter than the copy, which ends at offset %s", copiedEnd)
                 : Outcome.retry("The source does not have offset %s", offset);
     }
 
-    void onInRange(Fetched fetched) {
-        resetGrace();
-        long nowMs = clock.monotonicMs();
-        mayBeRecreated |= !fetched.hasTopicId() && nowMs - observedMs > UNOBSERVED_MS_MAX;
-        observedMs = nowMs;
+    /// Handles a source whose leader has a lower epoch than before.
+    Outcome onLowerEpoch(int epoch) {
+        return hasGraceEnded()
+                ? Outcome.halt(
+                        "the source topic was recreated: its leader epoch has fallen from %s to %s",
+                        highestEpoch, epoch)
+                : Outcome.retry(
+                        "The source's leader epoch has fallen from %s to %s", highestEpoch, epoch);
+    }
+
+    private boolean hasGraceEnded() {
+        shortSinceMs = Math.min(shortSinceMs, clock.monotonicMs());
+        return clock.monotonicMs() - shortSinceMs >= SHORT_SOURCE_GRACE_MS;
     }
 
     void resetGrace() {
         shortSinceMs = NEVER;
     }
 
-    /// Whether the source topic may have been deleted and created again between two fetches. A
-    /// fetch without a topic ID returns no error in that case.
-    boolean mayBeRecreated() {
-        return mayBeRecreated;
+    /// Handles a successful fetch. Returns false if the topic may have been deleted and created
+    /// again since the previous one, for which a fetch without a topic ID returns no error.
+    boolean onInRange(Fetched fetched) {
+        resetGrace();
+        boolean isSameTopic = fetched.hasTopicId() || isUninterrupted();
+        if (isSameTopic) {
+            confirmedMs = clock.monotonicMs();
+        }
+        return isSameTopic;
+    }
+
+    /// Whether the copied topic was seen so recently that a current response must be about it too.
+    boolean isUninterrupted() {
+        return clock.monotonicMs() - confirmedMs <= UNOBSERVED_MS_MAX;
+    }
+
+    /// Returns the latest wall-clock time at which any copier is known to have seen the topic.
+    long lastSeenMs(TopicMirror mirror) {
+        long ownMs = clock.wallMs() - (clock.monotonicMs() - confirmedMs);
+        return Math.max(ownMs, Math.max(mirror.createdMs(), mirror.caughtUpMs()));
     }
 
     void onCopied(int sourceEpoch, long end) {

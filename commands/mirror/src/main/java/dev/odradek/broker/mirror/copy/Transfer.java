@@ -2,7 +2,7 @@ package dev.odradek.broker.mirror.copy;
 
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.time.Clock;
-import dev.odradek.wire.CopyWrite;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Transfer {
     private static final long PROBE_INTERVAL_MS = 10_000;
     private static final long TRIM_INTERVAL_MS = 1_000;
+    private static final long END_INTERVAL_MS = 5_000;
     private static final int UNWRITTEN_MAX = 2;
 
     private final KnownOffsets known;
@@ -21,12 +22,11 @@ final class Transfer {
     private final CatchUpTime caughtUp;
     private final Clock clock;
     private final ArrayDeque<RewrittenBatches> unwritten = new ArrayDeque<>(UNWRITTEN_MAX);
-    private final EmptyFetches emptyFetches = new EmptyFetches();
     private long fetchOffset;
 
-    /// The end offset of a suspected gap (committed offsets without records) on the source, or -1.
-    /// The next fetch requests the gap's last offset to confirm it.
-    private long gapEnd = -1;
+    /// The offset before which the gaps in the fetched batches hide no tombstone that the copy
+    /// needs.
+    private long gapsCheckedEnd;
 
     /// Whether the source's leader has reported a high watermark that covers the copy.
     private boolean isConfirmed;
@@ -38,6 +38,7 @@ final class Transfer {
     private boolean isLastSuspect;
 
     private long probeAtMs;
+    private long readEndAtMs;
     private long trimAtMs = Long.MIN_VALUE;
     private @Nullable String trimFailure;
 
@@ -48,6 +49,7 @@ final class Transfer {
         this.clock = clock;
         this.fetchOffset = known.next();
         this.probeAtMs = clock.monotonicMs() + PROBE_INTERVAL_MS;
+        this.readEndAtMs = clock.monotonicMs() + END_INTERVAL_MS;
     }
 
     boolean needs(CopyCall call, Set<CopyCall> inFlight, long nowMs) {
@@ -56,96 +58,106 @@ final class Transfer {
         return switch (call) {
             case FETCH -> mayRead && isBehind && !inFlight.contains(CopyCall.POLL);
             case POLL -> mayRead && !isBehind && !inFlight.contains(CopyCall.FETCH);
-            case WRITE -> !unwritten.isEmpty() && !inFlight.contains(CopyCall.PROBE);
+            case READ_END -> nowMs >= readEndAtMs;
+            case READ_RETENTION ->
+                    !unwritten.isEmpty()
+                            && (hasUncheckedGaps(unwritten.getFirst())
+                                    || hasUncheckedGaps(unwritten.getLast()));
+            case WRITE ->
+                    !unwritten.isEmpty()
+                            && !hasUncheckedGaps(unwritten.getFirst())
+                            && !inFlight.contains(CopyCall.PROBE);
             case PROBE -> unwritten.isEmpty() && nowMs >= probeAtMs;
-            case TRIM -> isTrimDue() && nowMs >= trimAtMs;
+            case TRIM -> isTrimDue() && !isLastSuspect && nowMs >= trimAtMs;
             default -> false;
         };
     }
 
-    /// Returns the offset that the request for `call` fetches from, or deletes records up to.
+    /// See [PartitionCopy#offset].
     long offset(CopyCall call) {
-        return call == CopyCall.TRIM ? known.sourceStart : gapEnd >= 0 ? gapEnd - 1 : fetchOffset;
+        return call == CopyCall.TRIM ? known.sourceStart : fetchOffset;
     }
 
     /// Handles the response to a fetch of new records. It is [Outcome#FINISHED] if the copy ends
     /// where the source does.
-    Outcome onFetched(Fetched fetched, CopiedTopic topic) {
+    Outcome onFetched(Fetched fetched, TopicMirror mirror) {
         Invariant.check(
                 unwritten.size() < UNWRITTEN_MAX && !isLastSuspect,
                 "records are fetched without room for them");
-        emptyFetches.onFetched(fetched);
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-            return history.onOutOfRange(offset(CopyCall.FETCH), known.end());
+            return history.onOutOfRange(fetchOffset, known.end());
         }
-        history.onInRange(fetched);
+        boolean isSameTopic = history.onInRange(fetched);
         if (fetched.highWatermark() < fetchOffset) {
             // Keep the fetched batches and wait: a new leader's high watermark can be lower than
             // what was already fetched, until its followers have fetched from it.
             return new Outcome.Wait(Fetched.notCommitted(fetchOffset));
         }
-        if (gapEnd >= 0 && fetched.records().isReadable()) {
-            return Outcome.retry(
-                    "The source returns no records for offset %s, but has later ones", fetchOffset);
-        }
         if (known.firstEnd < 0 || isUntouched()) {
             known.firstEnd = fetched.highWatermark();
         }
-        if (!isAdmitted && isUntouched() && isFarBehind()) {
-            isConfirmed = true;
-            known.sourceEnd = known.firstEnd;
+        isConfirmed = true;
+        if (needsTurn()) {
+            onSourceEnd(known.firstEnd);
             return Outcome.UNFINISHED;
         }
-        return accept(fetched, topic);
-    }
-
-    private Outcome accept(Fetched fetched, CopiedTopic topic) {
-        RewrittenBatches batches =
-                RewrittenBatches.rewrite(
-                        fetched.records(), fetchOffset, fetched.leaderEpoch(), topic.mirror());
-        if (batches == null && gapEnd >= 0) {
-            if (fetched.isFirst() && fetched.highWatermark() >= gapEnd) {
-                batches = RewrittenBatches.gapUntil(gapEnd);
-            }
-        } else if (batches == null && fetched.highWatermark() == fetchOffset) {
-            if (unwritten.isEmpty() && known.end() < fetchOffset) {
-                batches = RewrittenBatches.gapUntil(fetchOffset);
-            }
-        } else if (batches == null) {
-            // End the range of offsets without records at the high watermark of an earlier
-            // response. Only that one certainly predates this fetch, so the offsets below it were
-            // committed when they were read.
-            long committed = Math.min(known.sourceEnd, fetched.highWatermark());
-            if (isConfirmed && committed > fetchOffset && emptyFetches.confirmsGap(fetched)) {
-                if (!topic.isCompacted()) {
-                    return EmptyFetches.withoutCompaction(fetchOffset);
-                }
-                gapEnd = committed;
-            }
+        RewrittenBatches batches = newBatches(fetched, mirror);
+        if (batches == null && !isSameTopic && fetched.logStart() > known.sourceStart) {
+            // The log start offset of a recreated topic must not delete records of the copy.
+            return Outcome.VERIFY_AGAIN;
         }
-        if (!known.hasRecords() && unwritten.isEmpty()) {
+        if (Math.max(known.targetStart, known.sourceStart) >= fetchOffset) {
+            // The copy keeps no earlier record that a missed tombstone could have deleted.
             caughtUp.onFetchedForEmptyCopy(fetched.sentMs());
-        } else if (batches != null && batches.hasGaps() && mayHaveMissedTombstones(topic)) {
-            return Outcome.halt(
-                    "the source was compacted while the copy was more than delete.retention.ms (%s) behind, so tombstones may be missing",
-                    topic.tombstoneRetentionMs());
+            gapsCheckedEnd = batches == null ? fetchOffset : batches.end();
         }
         if (batches != null) {
             unwritten.add(batches);
             fetchOffset = batches.end();
-            gapEnd = -1;
-            isLastSuspect = history.mayBeRecreated();
+            isLastSuspect = !isSameTopic;
         }
-        isConfirmed = true;
         known.sourceStart = fetched.logStart();
-        known.sourceEnd = Math.max(fetched.highWatermark(), fetchOffset);
+        onSourceEnd(Math.max(fetched.highWatermark(), fetchOffset));
         caughtUp.onSourceEnd(known.sourceEnd, fetched.sentMs());
-        return known.end() == known.sourceEnd ? Outcome.FINISHED : Outcome.UNFINISHED;
+        return known.end() == known.sourceEnd
+                ? Outcome.FINISHED
+                : fetched.withoutBatch(fetchOffset);
     }
 
-    private boolean mayHaveMissedTombstones(CopiedTopic topic) {
+    private @Nullable RewrittenBatches newBatches(Fetched fetched, TopicMirror mirror) {
+        boolean isEmptyLog = fetched.highWatermark() == fetchOffset && fetchOffset > 0;
+        return isEmptyLog && isUntouched()
+                ? RewrittenBatches.gapUntil(fetchOffset)
+                : RewrittenBatches.rewrite(
+                        fetched.records(), fetchOffset, fetched.leaderEpoch(), mirror);
+    }
+
+    void onSourceEnd(long offset) {
+        known.onSourceEnd(offset, clock.monotonicMs());
+        postponeEndRead();
+    }
+
+    void postponeEndRead() {
+        readEndAtMs = clock.monotonicMs() + END_INTERVAL_MS;
+    }
+
+    /// Decides whether the gaps in the batches before `fetchedEnd` may hide tombstones.
+    ///
+    /// @param topic its configs were read after those batches were fetched, so it has any change
+    ///   under which the source has compacted them
+    Outcome checkGaps(long fetchedEnd, CopiedTopic topic) {
         long sinceMs = Math.max(caughtUp.beganMs(), caughtUp.ms(topic.mirror()));
-        return topic.isCompacted() && clock.wallMs() - sinceMs > topic.tombstoneRetentionMs();
+        if (topic.tombstones().mayHaveExpired(sinceMs, clock.wallMs())) {
+            return Outcome.halt(
+                    "the source was compacted while the copy was more than delete.retention.ms (%s) behind, so tombstones may be missing",
+                    topic.tombstones().shortestMs(sinceMs));
+        }
+        gapsCheckedEnd = Math.max(gapsCheckedEnd, fetchedEnd);
+        return Outcome.UNFINISHED;
+    }
+
+    private boolean hasUncheckedGaps(RewrittenBatches batches) {
+        return batches.hasGaps() && batches.end() > gapsCheckedEnd;
     }
 
     /// Whether the copy is still empty, and has too many offsets to begin without its turn.
@@ -176,14 +188,13 @@ final class Transfer {
         return unwritten.element().bytes();
     }
 
-    void onWritten() {
+    Outcome onWritten() {
         RewrittenBatches written = unwritten.remove();
-        Invariant.check(
-                written.end() > known.end(), "a write ends at %s, within the copy", written.end());
-        known.position = new CopyWrite(known.position.leaderEpoch(), written.end());
+        known.onWritten(written.end());
         caughtUp.onWritten();
         history.onCopied(written.sourceEpoch(), written.end());
         postponeProbe();
+        return Outcome.UNFINISHED;
     }
 
     void postponeProbe() {
@@ -191,7 +202,9 @@ final class Transfer {
     }
 
     private boolean isTrimDue() {
-        return isConfirmed && known.targetStart < known.sourceStart && !known.isOvertaken();
+        return isConfirmed
+                && known.targetStart < known.sourceStart
+                && known.sourceStart <= known.end();
     }
 
     /// @param failure the reason why the records were not deleted, or null
@@ -208,10 +221,6 @@ final class Transfer {
     /// See [CopyProgress#isVerified].
     boolean isVerified() {
         return isConfirmed && !isTrimDue();
-    }
-
-    boolean hasEmptyFetches() {
-        return emptyFetches.hasAny();
     }
 
     int bufferedBytes() {

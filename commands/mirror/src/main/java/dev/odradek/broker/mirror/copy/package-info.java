@@ -1,7 +1,8 @@
 /// Copies records to the same offsets, and verifies that the copy continues the source's history.
 ///
-/// `PartitionCopy` decides which `CopyCall` a partition needs. `RecordCopier` groups the calls by
-/// broker, within the limits for memory and rate, and `Exchange` turns each group into a request.
+/// The `CopyState` of a `PartitionCopy` decides which `CopyCall` the partition needs.
+/// `RecordCopier` groups the calls by broker, within the limits for memory and rate, and an
+/// `Exchange` turns each group into a request.
 ///
 /// Threads: the command's event loop.
 @NullMarked

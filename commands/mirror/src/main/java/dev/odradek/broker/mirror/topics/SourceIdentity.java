@@ -33,9 +33,20 @@ final class SourceIdentity {
         if (!topic.id().isZero() && !copiedId.isZero() && !topic.id().equals(copiedId)) {
             return "The source topic was recreated: its ID is " + topic.id() + ", not " + copiedId;
         }
-        return topic.leaders().size() < partitions
-                ? "The source topic has fewer partitions than its mirror"
+        if (topic.leaders().size() < partitions) {
+            return "The source topic has fewer partitions than its mirror";
+        }
+        return copiedId.isZero() && hasLowerEpochs(topic, mirror)
+                ? "The source topic was recreated: its leader epochs are lower than before"
                 : null;
+    }
+
+    /// Whether all partitions have a lower leader epoch than one of them had when the mirror was
+    /// created. Epochs only grow, except that a recreated topic counts from 0 again.
+    private static boolean hasLowerEpochs(RemoteMetadata.Topic topic, TopicMirror mirror) {
+        int earlier = mirror.firstEpoch() - TopicMirror.EPOCH_DISTANCE;
+        return topic.leaders().stream()
+                .allMatch(each -> each.id() >= 0 && each.epoch() >= 0 && each.epoch() < earlier);
     }
 
     /// Checks with every source broker whether the source topics of `suspects` were deleted or

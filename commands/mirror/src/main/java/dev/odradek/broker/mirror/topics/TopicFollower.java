@@ -11,9 +11,11 @@ import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.broker.mirror.copy.CopiedTopic;
 import dev.odradek.broker.mirror.copy.RecordCopier;
+import dev.odradek.broker.mirror.copy.TombstoneRetention;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +66,7 @@ public final class TopicFollower implements AutoCloseable {
     /// mirrored again if they are deleted on the target.
     private final Set<String> stopped = new HashSet<>();
 
+    private final Map<String, TombstoneRetention> tombstones = new HashMap<>();
     private Map<String, Map<String, Optional<String>>> proposedConfigs = Map.of();
     private Results<String, TopicConfigs> targetConfigs = new Results<>();
     private SortedMap<String, TopicMirror> mirrors = new TreeMap<>();
@@ -133,7 +136,6 @@ public final class TopicFollower implements AutoCloseable {
     /// [Stage#HALTED] are stored on the target before the source is read, because the source may be
     /// unreachable.
     public CompletableFuture<?> follow() {
-
         return MirroredTopics.configs(target, selection)
                 .thenAccept(this::onTargetConfigs)
                 .thenCompose(_ -> MirroredTopics.store(target, new TreeMap<>(halts)))
@@ -151,6 +153,10 @@ public final class TopicFollower implements AutoCloseable {
         targetConfigs = configs;
         mirrors = MirroredTopics.mirrors(configs.values());
         stopped.removeAll(mirrors.keySet());
+        tombstones
+                .keySet()
+                .removeIf(
+                        name -> !mirrors.containsKey(name) && !configs.errors().containsKey(name));
         halts.entrySet()
                 .removeIf(halt -> {
                     TopicMirror stored = mirrors.get(halt.getKey());
@@ -234,10 +240,26 @@ public final class TopicFollower implements AutoCloseable {
         proposedConfigs = proposed;
         suspects.values().removeIf(mirror -> mirror.stage() != Stage.COPYING);
         copier.copy(List.copyOf(copied.values()));
+        copier.leaveUncopied(uncopied());
         return changes.apply()
                 .whenComplete((_, _) -> onApplied(changes))
                 .thenCompose(_ -> SourceIdentity.confirm(source, suspects, target.view()))
                 .thenAccept(this::onMismatches);
+    }
+
+    /// Returns the topics of the source, also deleted ones, whose records should be copied but are
+    /// not.
+    private Set<String> uncopied() {
+        var names = new HashSet<>(expected());
+        mirrors.forEach((name, mirror) -> {
+            if (mirror.stage() == Stage.CLOSING) {
+                names.remove(name);
+            } else if (mirror.sourceClusterId().equals(source.view().clusterId())) {
+                names.add(name);
+            }
+        });
+        names.removeAll(copied.keySet());
+        return names;
     }
 
     private void onApplied(TopicChanges changes) {
@@ -270,8 +292,12 @@ public final class TopicFollower implements AutoCloseable {
     private TopicMirror followState(
             String name, TopicMirror mirror, TopicConfigs original, TopicChanges changes) {
         int partitions = target.view().partitionCount(name);
-        long tombstoneRetentionMs = CopiedConfigs.tombstoneRetentionMs(original);
-        copied.put(name, new CopiedTopic(name, partitions, mirror, tombstoneRetentionMs));
+        Map<String, String> own = ownConfigs(name);
+        TombstoneRetention retention =
+                tombstones.computeIfAbsent(name, _ -> new TombstoneRetention());
+        retention.onSource(original.values(), clock.wallMs());
+        retention.onMirror(own, clock.wallMs());
+        copied.put(name, new CopiedTopic(name, partitions, mirror, retentionMs(own), retention));
         TopicMirror next = mirror.withMaxMessageBytes(CopiedConfigs.sizeLimit(original));
         if (!next.equals(mirror)) {
             changes.obstacles.put(name, "Its new size limit is being copied");
@@ -284,13 +310,35 @@ public final class TopicFollower implements AutoCloseable {
         if (source.view().partitionCount(name) > partitions) {
             changes.obstacles.put(name, "Its new partitions are being created");
             changes.partitionCounts.put(name, source.view().partitionCount(name));
-        } else if (caughtUpMs - mirror.caughtUpMs() >= caughtUpPeriodMs(tombstoneRetentionMs)) {
+        } else if (caughtUpMs - mirror.caughtUpMs()
+                        >= caughtUpPeriodMs(CopiedConfigs.tombstoneRetentionMs(original))
+                || (mirror.caughtUpMs() < raisedMs(name) && caughtUpMs >= raisedMs(name))) {
             next = next.caughtUp(caughtUpMs);
         }
         if (!next.equals(mirror) || changes.partitionCounts.containsKey(name)) {
             changes.states.put(name, next);
         }
         return next;
+    }
+
+    /// Returns the configs that a mirror has taken from its source.
+    private Map<String, String> ownConfigs(String name) {
+        TopicConfigs configs = requireNonNull(targetConfigs.values().get(name));
+        var own = new HashMap<String, String>();
+        configs.overrides().forEach(key -> own.compute(key, (_, _) -> configs.values().get(key)));
+        return own;
+    }
+
+    /// Returns the age at which these configs let records expire, or -1 for never.
+    private static long retentionMs(Map<String, String> configs) {
+        return configs.getOrDefault("cleanup.policy", "").contains("delete")
+                ? Long.parseLong(configs.getOrDefault("retention.ms", "-1").strip())
+                : -1;
+    }
+
+    /// See [TombstoneRetention#raisedMs].
+    private long raisedMs(String name) {
+        return requireNonNull(tombstones.get(name)).raisedMs(ownConfigs(name));
     }
 
     /// Returns how often a mirror's catch-up time is stored in its state. The period aims at one
@@ -312,7 +360,17 @@ public final class TopicFollower implements AutoCloseable {
     private Map<String, Optional<String>> followConfigs(
             String name, TopicMirror mirror, TopicConfigs original, TopicChanges changes) {
         var proposed =
-                CopiedConfigs.changes(original, requireNonNull(targetConfigs.values().get(name)));
+                new TreeMap<>(
+                        CopiedConfigs.changes(
+                                original, requireNonNull(targetConfigs.values().get(name))));
+        if (mirror.caughtUpMs() < raisedMs(name)
+                && proposed.containsKey(TombstoneRetention.CONFIG)) {
+            // The mirror's value tells a restarted copier that tombstones may have expired sooner.
+            proposed.remove(TombstoneRetention.CONFIG);
+            changes.obstacles.put(
+                    name,
+                    "Its higher delete.retention.ms is copied when its records have caught up");
+        }
         if (!proposed.isEmpty()) {
             changes.obstacles.put(name, "Its configs " + proposed.keySet() + " are being copied");
             if (proposed.equals(proposedConfigs.get(name))) {

@@ -4,17 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.record.BatchScanner;
+import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// A partition whose state a test sets directly.
 final class FakeLog {
     static final long PRODUCER_ID = 7;
+    private static final String TOMBSTONE = "tombstone";
 
     final List<RecordBatchView> batches = new ArrayList<>();
     int leader;
@@ -27,7 +32,9 @@ final class FakeLog {
     /// Reads below this offset return nothing, as from unavailable remote storage.
     long readableFrom;
 
-    /// Appends one batch.
+    long timestampMs = 1_000;
+
+    /// Appends one batch. The value `tombstone` stands for null.
     FakeLog append(String... values) {
         ByteBuf bytes = Unpooled.buffer();
         try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
@@ -35,11 +42,49 @@ final class FakeLog {
                     .leaderEpoch(epoch)
                     .producer(PRODUCER_ID, (short) 0, (int) end & 0xFFFF);
             for (String value : values) {
-                batch.append(1_000, null, value.getBytes(UTF_8));
+                batch.append(
+                        timestampMs, null, value.equals(TOMBSTONE) ? null : value.getBytes(UTF_8));
             }
             batch.finish();
         }
         return add(bytes);
+    }
+
+    FakeLog appendTransactional(long producerId, String value) {
+        return appendAs(
+                producerId, batch -> batch.append(timestampMs, null, value.getBytes(UTF_8)));
+    }
+
+    FakeLog commit(long producerId) {
+        return appendAs(
+                producerId,
+                batch -> ControlRecords.append(batch, timestampMs, new EndTxnMarker(true, 0)));
+    }
+
+    private FakeLog appendAs(long producerId, Consumer<RecordBatchBuilder> content) {
+        ByteBuf bytes = Unpooled.buffer();
+        try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
+            batch.baseOffset(end)
+                    .leaderEpoch(epoch)
+                    .producer(producerId, (short) 0, -1)
+                    .transactional(true);
+            content.accept(batch);
+            batch.finish();
+        }
+        return add(bytes);
+    }
+
+    /// Returns the first offset of each open transaction by producer ID, even if it is deleted.
+    Map<Long, Long> openTransactions() {
+        var open = new TreeMap<Long, Long>();
+        for (RecordBatchView batch : batches) {
+            if (batch.isControl()) {
+                open.remove(batch.producerId());
+            } else if (batch.isTransactional()) {
+                open.putIfAbsent(batch.producerId(), batch.baseOffset());
+            }
+        }
+        return open;
     }
 
     FakeLog add(ByteBuf bytes) {
@@ -95,11 +140,13 @@ final class FakeLog {
         for (RecordBatchView batch : batches) {
             try (var record = RewrittenBatches.records(batch)) {
                 while (record.next()) {
-                    if (record.offset() >= start) {
+                    if (record.offset() >= start && !batch.isControl()) {
                         records.add(
                                 record.offset()
                                         + "="
-                                        + Objects.requireNonNull(record.value()).toString(UTF_8));
+                                        + (record.value() instanceof ByteBuf value
+                                                ? value.toString(UTF_8)
+                                                : TOMBSTONE));
                     }
                 }
             }

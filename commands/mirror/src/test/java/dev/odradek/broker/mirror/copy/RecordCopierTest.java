@@ -2,41 +2,14 @@ package dev.odradek.broker.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.mirror.cluster.RemoteCluster;
-import dev.odradek.metadata.TopicMirror;
-import dev.odradek.sim.SimClock;
-import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.RecordBatchView;
-import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// All times are simulated.
-class RecordCopierTest {
-    private static final int MIB = 1 << 20;
-
-    private final SimClock clock = new SimClock();
-    private final SimTasks tasks = new SimTasks(clock, new Random(1));
-    private final TaskQueue loop = tasks.queue("mirror", 1_000);
-    private final FakeBrokers source = new FakeBrokers(true, loop);
-    private final FakeBrokers target = new FakeBrokers(false, loop);
-    private final FakeLog original = source.log(0);
-    private final FakeLog copy = target.log(0);
-    private final List<String> halts = new ArrayList<>();
-    private TopicMirror mirror =
-            TopicMirror.copying(FakeBrokers.CLUSTER_ID, Uuid.ZERO, -1, 42, 0)
-                    .created(clock.wallMs());
-    private long tombstoneRetentionMs = -1;
-    private long bytesPerSecond;
-
+class RecordCopierTest extends CopierFixture {
     /// Redpanda 31659.
     @Test
     void keepsProducerIdsApartWithoutAnAllocator() {
@@ -90,15 +63,6 @@ class RecordCopierTest {
         assertComplete(copier);
     }
 
-    /// Kafka pull request 22248.
-    @Test
-    void haltsWhenRecordsExpireBeforeTheyAreCopied() {
-        original.append("a");
-        start();
-        original.append("b").append("c").start = 2;
-        assertHalts("offsets 1 to 1 were deleted", "0=a");
-    }
-
     /// Kafka pull request 22248. The source has no topic IDs.
     @Test
     void haltsWhenTheTopicIsRecreated() {
@@ -109,13 +73,12 @@ class RecordCopierTest {
     }
 
     @Test
-    void haltsWhenRecordsExpireAfterTheCopyWasTrimmedEmpty() {
+    void haltsWhenATopicWithoutAnIdHasALowerEpochThanBefore() {
+        original.epoch = 3;
         original.append("a");
-        RecordCopier copier = start();
-        original.start = 1;
-        assertComplete(copier);
-        original.append("b").append("c").start = 2;
-        assertHalts("offsets 1 to 1 were deleted");
+        start();
+        source.logs.set(0, new FakeLog().append("a").append("x"));
+        assertHalts("epoch has fallen from 3 to 0", "0=a");
     }
 
     @Test
@@ -156,90 +119,12 @@ class RecordCopierTest {
 
     @Test
     void continuesAfterCompactionRemovedTheLastCopiedBatch() {
-        tombstoneRetentionMs = 60_000;
+        compactWith(60_000);
         original.append("a").append("b");
         start().close();
         original.append("c").batches.remove(1);
         start();
         assertThat(copy.records()).containsExactly("0=a", "1=b", "2=c");
-    }
-
-    @Test
-    void haltsAfterALongPauseOnlyIfTombstonesMayBeMissing() {
-        tombstoneRetentionMs = 20_000;
-        original.append("a");
-        pause(start());
-        original.append("b");
-        RecordCopier second = start();
-        assertComplete(second);
-        pause(second);
-        original.append("tombstone").append("d").batches.remove(2);
-        start();
-        assertHalts("tombstones may be missing", "0=a", "1=b");
-    }
-
-    @Test
-    void haltsAfterALongPauseDuringTheFirstCopy() {
-        tombstoneRetentionMs = 20_000;
-        original.append("a");
-        start().close();
-        tasks.runForMs(2 * tombstoneRetentionMs);
-        original.append("tombstone").append("c").batches.remove(1);
-        start();
-        assertHalts("tombstones may be missing", "0=a");
-    }
-
-    @Test
-    void haltsIfAnotherCopierBeginsWithRecordsThatWereSinceDeleted() {
-        tombstoneRetentionMs = 20_000;
-        ByteBuf stale = original.append("a").read(0, MIB, true);
-        tasks.runForMs(2 * tombstoneRetentionMs);
-        original.append("tombstone").append("c").batches.subList(0, 2).clear();
-        target.beforeWrite =
-                () -> {
-                    if (copy.end == 0) {
-                        copy.add(stale);
-                    }
-                };
-        start();
-        assertHalts("tombstones may be missing", "0=a");
-    }
-
-    @Test
-    void continuesACopyThatEndsInAGap() {
-        original.append("a");
-        start().close();
-        original.end = 1L << 33;
-        copy.end = original.end;
-        original.append("b");
-        assertComplete(start());
-    }
-
-    @Test
-    void copiesGapsInsideAndAtTheEnd() {
-        tombstoneRetentionMs = 60_000;
-        original.append("a").end = 1L << 33;
-        original.append("b").end += 5;
-        start().close();
-        assertComplete(start());
-    }
-
-    @Test
-    void takesNoEmptyResponseForAGapWithoutCompaction() {
-        original.append("a").end = 5;
-        assertThat(progress(start()).obstacle()).contains("no records for offset 1");
-        assertThat(copy.end).isEqualTo(1);
-    }
-
-    @Test
-    void takesNoEmptyResponseForAGapBeforeReadableRecords() {
-        tombstoneRetentionMs = 60_000;
-        original.append("a").append("b").readableFrom = 1;
-        RecordCopier copier = start();
-        assertThat(copy.end).isZero();
-        assertThat(progress(copier).obstacle()).contains("no records for offset 0");
-        original.readableFrom = 0;
-        assertComplete(copier);
     }
 
     @Test
@@ -326,15 +211,6 @@ class RecordCopierTest {
     }
 
     @Test
-    void waitsForSlowTieredStorage() {
-        source.remoteReadMs = 2_000;
-        original.append("a");
-        start().close();
-        original.append("b");
-        assertComplete(start());
-    }
-
-    @Test
     void partialBatchDoesNotCountAsBeingServed() {
         bytesPerSecond = MIB;
         fill(original, 12);
@@ -373,7 +249,7 @@ class RecordCopierTest {
 
     @Test
     void newCopierWaitsForAStaleHighWatermark() {
-        tombstoneRetentionMs = 60_000;
+        compactWith(60_000);
         original.append("a").append("b");
         start().close();
         original.append("c").leader = 1;
@@ -397,14 +273,6 @@ class RecordCopierTest {
                 .allMatch(each -> each.lag() >= 0 && each.obstacle() == null);
         source.logs.subList(0, 8).forEach(log -> log.start = 5_000);
         assertAllComplete(copier);
-    }
-
-    @Test
-    void firstCopyOfCompactedTopicMayOutlastTombstoneRetention() {
-        tombstoneRetentionMs = 20_000;
-        addLongPartitions(8);
-        source.logs.forEach(log -> log.batches.remove(35));
-        assertAllComplete(start());
     }
 
     @Test
@@ -455,74 +323,5 @@ class RecordCopierTest {
         }
         assertComplete(first);
         assertComplete(second);
-    }
-
-    /// Starts a copier and runs it for five seconds.
-    private RecordCopier start() {
-        target.log(source.logs.size() - 1);
-        RemoteCluster from = source.client();
-        RemoteCluster to = target.client();
-        var copier =
-                new RecordCopier(from, to, clock, bytesPerSecond, (_, reason) -> halts.add(reason));
-        var topic =
-                new CopiedTopic(
-                        FakeBrokers.TOPIC, source.logs.size(), mirror, tombstoneRetentionMs);
-        var _ = from.refresh().runAfterBoth(to.refresh(), () -> copier.copy(List.of(topic)));
-        tasks.runForMs(5_000);
-        return copier;
-    }
-
-    private void pause(RecordCopier copier) {
-        mirror = mirror.caughtUp(copier.caughtUpMs(FakeBrokers.TOPIC));
-        copier.close();
-        tasks.runForMs(2 * tombstoneRetentionMs);
-    }
-
-    /// Each takes about nine seconds to copy.
-    private void addLongPartitions(int count) {
-        bytesPerSecond = 20_000;
-        for (int i = 0; i < count; i++) {
-            appendManyRecords(source.log(i));
-        }
-    }
-
-    private static void appendManyRecords(FakeLog log) {
-        for (int i = 0; i < 40; i++) {
-            log.append(Collections.nCopies(500, "x").toArray(String[]::new));
-        }
-    }
-
-    private void assertAllComplete(RecordCopier copier) {
-        tasks.runForMs(100_000);
-        assertComplete(copier);
-        assertThat(copier.progress())
-                .allSatisfy((id, each) ->
-                        assertThat(each.matches(source.log(id.partition()).end)).isTrue());
-    }
-
-    private static void fill(FakeLog log, int mebibytes) {
-        for (int i = 0; i < 8 * mebibytes; i++) {
-            log.append("x".repeat(MIB / 8 - 100));
-        }
-    }
-
-    private static CopyProgress progress(RecordCopier copier) {
-        return copier.progress().firstEntry().getValue();
-    }
-
-    private void assertComplete(RecordCopier copier) {
-        tasks.runForMs(10_000);
-        assertThat(halts).isEmpty();
-        assertThat(copy.records()).isEqualTo(original.records());
-        assertThat(copy.start).isEqualTo(original.start);
-        assertThat(copy.end).isEqualTo(original.end);
-        assertThat(progress(copier))
-                .matches(progress -> progress.matches(original.end) && progress.obstacle() == null);
-    }
-
-    private void assertHalts(String reason, String... keptRecords) {
-        tasks.runForMs(2 * SourceHistory.SHORT_SOURCE_GRACE_MS);
-        assertThat(halts).singleElement().asString().contains("orders-0", reason);
-        assertThat(copy.records()).containsExactly(keptRecords);
     }
 }
