@@ -458,7 +458,7 @@ public enum Exemption {
             "That gives up its missing records, and is how the operator releases the groups"),
     COMPARED_BATCH_GONE(
             "NoSilentGap",
-            "a source that has changed its history and has no batch where the last copied one was; without topic IDs, also one of which nothing is copied yet",
+            "a source that has no batch where the last copied one was, after an unclean election, or after it was recreated without a topic ID and has reached its earlier leader epochs; such a topic also if nothing is copied yet",
             "A copier that has missed the change has nothing to compare, which the manual states"),
     SCHEMAS_LOST(
             "OneSchemaPerId, SerialHistory, ReadYourWrites, CompactionIsInvisible, ReferencesResolve",

@@ -14,9 +14,19 @@ import dev.odradek.broker.simulation.workload.mirror.MirroredPartition;
 import dev.odradek.broker.simulation.workload.mirror.SourceBroker;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.sim.planted.PlantedBug;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.codec.RecordBytes;
+import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.record.RecordBatchBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// Bugs in copying from another cluster, and in stopping a mirror.
 public final class PlantedMirrorBugs {
@@ -46,7 +56,9 @@ public final class PlantedMirrorBugs {
                             .describedAs("A new leader of the source is taken for a truncated one")
                             .plantedBy(
                                     dropCall(
-                                            "broker.mirror.copy.Exchange", "onEpochs", "endOffset"))
+                                            "broker.mirror.copy.SourceQuery",
+                                            "onEpochs",
+                                            "endOffset"))
                             .foundBy(MirrorWorkload.HALTS_ONLY_WITH_CAUSE, LONG),
                     bug(143, "OFFSETS_COPIED_BEFORE_RECORDS")
                             .describedAs("KAFKA-12468: group offsets do not wait for the records")
@@ -112,23 +124,124 @@ public final class PlantedMirrorBugs {
                                     "The copier's fetches count towards the source's high watermark")
                             .plantedBy(
                                     replaceCall(
-                                            "broker.mirror.copy.Exchange",
-                                            "fetch",
+                                            "broker.mirror.copy.FetchExchange",
+                                            "sendRequest",
                                             "minBytes",
                                             "broker.simulation.planted.PlantedMirrorBugs#asFollower"))
                             .foundBy(SourceBroker.SOURCE_UNTOUCHED, LONG));
 
     static final List<PlantedBug> IN_LONG_RUNS =
             List.of(
-                    bug(144, "EXPIRED_RECORDS_SKIPPED")
+                    bug(144, "SKIP_LEAVES_HOLE")
                             .describedAs(
-                                    "The copy continues at the log start that has overtaken it")
+                                    "The copy keeps its old records when it continues at a log start that has overtaken it")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.mirror.copy.LogStartSkip",
+                                            "plan",
+                                            "hasRecords"))
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                    bug(144, "SKIP_LEAVES_TRANSACTION_OPEN")
+                            .describedAs("A transaction stays open after its marker was skipped")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.mirror.copy.LogStartSkip",
+                                            "onProducers",
+                                            "put"))
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                    bug(144, "RECREATED_TOPIC_TAKEN_FOR_EXPIRED")
+                            .describedAs("A recreated topic that starts after the copy replaces it")
                             .plantedBy(
                                     dropCall(
                                             "broker.mirror.copy.HistoryCheck",
-                                            "onTail",
+                                            "readTail",
                                             "isOvertaken"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, 11, LONG));
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                    bug(144, "LOWER_EPOCHS_IGNORED")
+                            .describedAs(
+                                    "A recreated topic without an ID is copied although its leader epochs reveal it")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.mirror.topics.SourceIdentity",
+                                            "mismatch",
+                                            "hasLowerEpochs"),
+                                    dropCall(
+                                            "broker.mirror.copy.SourceHistory",
+                                            "onLeaderEpoch",
+                                            "max"))
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                    bug(145, "EMPTY_FETCH_TAKEN_FOR_GAP")
+                            .describedAs("A source that withholds records is taken to have none")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.mirror.copy.FetchExchange",
+                                            "onResult",
+                                            "records",
+                                            "broker.simulation.planted.PlantedMirrorBugs#gapIfEmpty"))
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                    bug(145, "REDIRECT_IGNORED")
+                            .describedAs("The copier repeats a fetch that the leader redirects")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.mirror.copy.PartitionCopy",
+                                            "onRedirected",
+                                            "onRedirected"))
+                            .foundBy(MirrorWorkload.CATCHES_UP, LONG),
+                    bug(145, "EVICTED_SESSION_TRUSTED")
+                            .describedAs(
+                                    "The partitions of an evicted fetch session are taken to be unchanged")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.mirror.copy.PollSession",
+                                            "onResponse",
+                                            "errorCode"),
+                                    replaceCall(
+                                            "broker.mirror.copy.PollSession",
+                                            "onResponse",
+                                            "sessionId",
+                                            "broker.simulation.planted.PlantedMirrorBugs#anySessionId"),
+                                    dropCall(
+                                            "broker.mirror.copy.PartitionCopy",
+                                            "onSourceEnd",
+                                            "onSourceEnd"))
+                            .foundBy(MirrorWorkload.CATCHES_UP, LONG),
+                    bug(145, "RAISED_RETENTION_HIDES_TOMBSTONES")
+                            .describedAs(
+                                    "A pause is judged by a higher delete.retention.ms than it had")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.mirror.copy.TombstoneRetention",
+                                            "shortestMs",
+                                            "findFirst",
+                                            "broker.simulation.planted.PlantedMirrorBugs#longest"))
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                    bug(145, "RAISED_RETENTION_COPIED_EARLY")
+                            .describedAs(
+                                    "A restarted copier finds only the higher delete.retention.ms in the mirror")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.mirror.topics.TopicFollower",
+                                            "followConfigs",
+                                            "raisedMs"))
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                    bug(145, "LOWERED_RETENTION_SEEN_LATE")
+                            .describedAs(
+                                    "Gaps are judged by a delete.retention.ms that was read before the fetch")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.mirror.copy.PartitionCopy",
+                                            "onRetention",
+                                            "onSource"))
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                    bug(145, "ENDED_COMPACTION_FORGOTTEN")
+                            .describedAs(
+                                    "A topic that is no longer compacted is taken to have all tombstones")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.mirror.copy.TombstoneRetention",
+                                            "onSource",
+                                            "min"))
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG));
 
     private PlantedMirrorBugs() {}
 
@@ -142,5 +255,27 @@ public final class PlantedMirrorBugs {
 
     public static FetchRequest asFollower(FetchRequest request, int minBytes) {
         return request.minBytes(minBytes).replicaId(0);
+    }
+
+    public static @Nullable RecordBytes gapIfEmpty(FetchResponse.PartitionData result) {
+        if (result.highWatermark() <= 0
+                || (result.records() != null && result.records().sizeBytes() > 0)) {
+            return result.records();
+        }
+        ByteBuf bytes = Unpooled.buffer();
+        try (var gap = new RecordBatchBuilder(bytes, Codec.NONE)) {
+            gap.baseOffset(result.highWatermark() - 1)
+                    .lastOffset(result.highWatermark() - 1)
+                    .finish();
+        }
+        return new BufferedRecords(bytes);
+    }
+
+    public static int anySessionId(FetchResponse response) {
+        return response.errorCode() == 0 ? response.sessionId() : Integer.MAX_VALUE;
+    }
+
+    public static OptionalLong longest(LongStream retentionsMs) {
+        return retentionsMs.filter(each -> each < Long.MAX_VALUE).max();
     }
 }

@@ -8,20 +8,22 @@ import dev.odradek.broker.simulation.node.ReplicaFiles;
 import dev.odradek.broker.simulation.workload.mirror.SourceBatch.Entry;
 import dev.odradek.broker.simulation.workload.mirror.SourceBatch.Kind;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.TopicMirror;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.ControlRecords;
 import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Compares each batch that one partition of a mirror commits with the true history of the source.
@@ -42,9 +44,22 @@ public final class MirroredPartition {
     private final SimCluster cluster;
     private final SourceCluster source;
     private final RecordCursor cursor = new RecordCursor(BATCH_BYTES_MAX);
-    private final Set<Long> openTransactions = new TreeSet<>();
-    private final Set<Long> liveKeys = new HashSet<>();
+
+    /// The source's producer ID for each copied one.
+    private final Map<Long, Long> openTransactions = new TreeMap<>();
+
+    /// The offset of each key's last value.
+    private final Map<Long, Long> liveKeys = new HashMap<>();
+
     private @Nullable SourceBatch last;
+
+    /// The highest leader epoch of the source topic when the mirror was created, or -1.
+    private int createdEpoch = -1;
+
+    /// The offset at which the copy last continued after it had deleted all its records.
+    private long continuedAt;
+
+    private long start;
     private long end;
     private long copiedEnd;
     private boolean hasClientWrite;
@@ -80,6 +95,15 @@ public final class MirroredPartition {
                     node,
                     source.highestStart(name));
         }
+        if (createdEpoch < 0
+                && TopicMirror.of(cluster.durability.image(), name.topic())
+                        instanceof TopicMirror mirror) {
+            createdEpoch = mirror.firstEpoch() - TopicMirror.EPOCH_DISTANCE;
+        }
+        if (log.logStartOffset() > start) {
+            checkKeepsDeletedTopic(log.logStartOffset());
+            start = log.logStartOffset();
+        }
         if (log.highWatermark() > end) {
             ReplicaFiles.scan(
                     node.machine.disk(),
@@ -90,15 +114,40 @@ public final class MirroredPartition {
         }
     }
 
+    /// Checks that a recreated topic deletes no records that were copied from its predecessor.
+    private void checkKeepsDeletedTopic(long newStart) {
+        if (last == null
+                || last.nextOffset() <= start
+                || newStart <= last.log.start
+                || last.log.equals(source.log(name.topic(), name.partition()))) {
+            return;
+        }
+        ViolationException.check(
+                hasLost()
+                        || cluster.durability.retainedFrom(name) > source.highestStart(name)
+                        || Exemption.COMPARED_BATCH_GONE.appliesIf(
+                                source.isOld && source.hasHadStart(name, newStart)),
+                NO_SILENT_GAP,
+                "%s has deleted the only copy of the records before offset %d of %s",
+                name,
+                newStart,
+                last.log);
+    }
+
     private void onCommitted(RecordBatchView batch, long logStart) {
         if (batch.baseOffset() < end) {
             return;
+        }
+        boolean isFiller = batch.maxTimestamp() == BatchLayout.NO_TIMESTAMP;
+        if (start >= end || (isFiller && continuedAt == end && batch.isControl())) {
+            continuedAt = isFiller ? batch.nextOffset() : batch.baseOffset();
         }
         end = batch.nextOffset();
         SourceBatch original = source.batchesByTimestamp.get(batch.maxTimestamp());
         if (batch.maxTimestamp() == CLIENT_TIMESTAMP_MS) {
             hasClientWrite = true;
         } else if (batch.recordCount() > 0
+                && !isFiller
                 && kindOf(batch) == Kind.ABORT
                 && (original == null
                         || original.kind != Kind.ABORT
@@ -107,7 +156,9 @@ public final class MirroredPartition {
             hasOwnMarker = true;
             cluster.events.count(MirrorEvent.COPIED_TRANSACTION_ABORTED);
             ViolationException.check(
-                    !openTransactions.remove(batch.producerId()) || !hasClientWrite || hasLost(),
+                    openTransactions.remove(batch.producerId()) == null
+                            || !hasClientWrite
+                            || hasLost(),
                     STOP_ENDS_TRANSACTIONS,
                     "%s was writable before the abort at offset %d",
                     name,
@@ -120,7 +171,9 @@ public final class MirroredPartition {
                     name,
                     batch);
             copiedEnd = end;
-            if (batch.recordCount() > 0) {
+            if (batch.recordCount() > 0 && isFiller) {
+                onSkipMarker(batch);
+            } else if (batch.recordCount() > 0) {
                 ViolationException.check(
                         original != null
                                 && original.kind == kindOf(batch)
@@ -137,6 +190,18 @@ public final class MirroredPartition {
         }
     }
 
+    /// Handles a marker that a copier has written in place of records that the source has deleted.
+    private void onSkipMarker(RecordBatchView batch) {
+        cluster.events.count(MirrorEvent.SKIPPED_TRANSACTION_ABORTED);
+        openTransactions.remove(batch.producerId());
+        ViolationException.check(
+                kindOf(batch) == Kind.ABORT && end <= source.highestStart(name),
+                MATCHES_SOURCE,
+                "%s has the marker %s, which the source never had",
+                name,
+                batch);
+    }
+
     private Kind kindOf(RecordBatchView batch) {
         if (!batch.isControl()) {
             return batch.isTransactional() ? Kind.TRANSACTIONAL : Kind.PLAIN;
@@ -150,14 +215,14 @@ public final class MirroredPartition {
 
     private void onCopied(RecordBatchView batch, SourceBatch original, long logStart) {
         cluster.events.count(MirrorEvent.BATCH_COPIED);
-        checkLeadsTo(original.previous, logStart);
+        checkContinues(original.previous, logStart);
         last = original;
         if (original.isMarker()) {
             openTransactions.remove(batch.producerId());
             return;
         }
         if (batch.isTransactional()) {
-            openTransactions.add(batch.producerId());
+            openTransactions.put(batch.producerId(), original.writer.id());
         }
         List<Entry> entries = new ArrayList<>();
         cursor.open(batch);
@@ -174,7 +239,7 @@ public final class MirroredPartition {
                 liveKeys.remove(entry.key());
             } else if (!batch.isTransactional()) {
                 // The source never compacts the others, so they outlive a tombstone there too.
-                liveKeys.add(entry.key());
+                liveKeys.put(entry.key(), entry.offset());
             }
         }
         ViolationException.check(
@@ -190,9 +255,21 @@ public final class MirroredPartition {
                 original.entries);
     }
 
+    /// Checks a mirror that has not halted against the source's history, which ends with `newest`.
+    void checkLeadsTo(@Nullable SourceBatch newest, long logStart) {
+        ViolationException.check(
+                requireNonNull(source.topics.get(name.topic())).logs().stream()
+                        .anyMatch(log -> log.epoch() >= createdEpoch),
+                NO_SILENT_GAP,
+                "%s continues although its source was recreated, and no longer has epoch %d",
+                name,
+                createdEpoch);
+        checkContinues(newest, logStart);
+    }
+
     /// Checks that the history that ends with `newest` includes the last copied batch, and that the
     /// copy needs none of the batches between the two.
-    void checkLeadsTo(@Nullable SourceBatch newest, long logStart) {
+    private void checkContinues(@Nullable SourceBatch newest, long logStart) {
         if (hasLost()) {
             return;
         }
@@ -200,11 +277,14 @@ public final class MirroredPartition {
         long from = last == null ? 0 : last.nextOffset();
         SourceBatch each = newest;
         for (; each != null && each.baseOffset() >= from; each = each.previous) {
+            if (last != null && each.isBeforeLogStart && each.nextOffset() <= continuedAt) {
+                onSkipped(each);
+                continue;
+            }
             boolean isNeeded =
                     each.kind != Kind.FOREIGN_CONTROL
                             && (!each.retained.isEmpty()
-                                    || each.expiredTombstones.stream()
-                                            .anyMatch(entry -> liveKeys.contains(entry.key())));
+                                    || each.expiredTombstones.stream().anyMatch(this::isLive));
             ViolationException.check(
                     !isNeeded || (last == null && isBeforeCopy(each, logStart)),
                     NO_SILENT_GAP,
@@ -217,15 +297,40 @@ public final class MirroredPartition {
         if (copied != null && !copied.equals(each)) {
             ViolationException.check(
                     Exemption.COMPARED_BATCH_GONE.appliesIf(
-                            each == null
-                                    || !each.isServed()
-                                    || each.nextOffset() <= copied.baseOffset()),
+                            (source.isOld || newest == null || newest.log.equals(copied.log))
+                                    && (each == null
+                                            || !each.isServed()
+                                            || each.nextOffset() <= copied.baseOffset())),
                     NO_SILENT_GAP,
                     "%s has %s, which the source has replaced with %s",
                     name,
                     copied,
                     each);
         }
+    }
+
+    /// Whether the copy keeps a value for the key of a tombstone.
+    private boolean isLive(Entry tombstone) {
+        return liveKeys.getOrDefault(tombstone.key(), -1L) >= source.highestStart(name);
+    }
+
+    /// Handles a batch that the source deleted before it was copied. A transaction that it ends
+    /// must not stay open in the copy, unless a later marker of the producer will end it.
+    private void onSkipped(SourceBatch batch) {
+        cluster.events.count(MirrorEvent.DELETED_RECORDS_SKIPPED);
+        long producerId = batch.writer.id();
+        ViolationException.check(
+                !batch.isMarker()
+                        || !openTransactions.containsValue(producerId)
+                        || source.batchesByTimestamp.values().stream()
+                                .anyMatch(later ->
+                                        later.log.equals(batch.log)
+                                                && later.writer.id() == producerId
+                                                && later.nextOffset() > continuedAt),
+                NO_SILENT_GAP,
+                "%s has skipped %s, and left its transaction open",
+                name,
+                batch);
     }
 
     /// Whether a copy that has no batch yet may begin after this one.

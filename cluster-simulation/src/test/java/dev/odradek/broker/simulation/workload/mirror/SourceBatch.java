@@ -28,6 +28,9 @@ final class SourceBatch {
     /// @param id -1 for no producer
     record Writer(long id, int sequence) {}
 
+    /// A recreated topic has other logs.
+    final SourceLog log;
+
     /// The batch before this one when it was written. An unclean election forks this chain.
     final @Nullable SourceBatch previous;
 
@@ -50,12 +53,14 @@ final class SourceBatch {
     boolean isBeforeLogStart;
 
     SourceBatch(
+            SourceLog log,
             @Nullable SourceBatch previous,
             Kind kind,
             Writer writer,
             int epoch,
             long timestampMs,
             List<Entry> entries) {
+        this.log = log;
         this.previous = previous;
         this.kind = kind;
         this.writer = writer;

@@ -66,8 +66,9 @@ public final class SourceBroker implements SimAcceptor {
     final SimMachine machine;
     final PeerAddress address;
     private final TaskQueue loop;
-    private final boolean isOld;
+    private final SourceCluster source;
     private final SourceResponses responses;
+    private final SourceFetches fetches;
 
     /// @param brokers a live view of all brokers, to which the caller adds this one
     SourceBroker(SimCluster target, SourceCluster source, List<SourceBroker> brokers) {
@@ -75,10 +76,9 @@ public final class SourceBroker implements SimAcceptor {
         this.machine = host.machine();
         this.address = new PeerAddress(machine.host().name(), ClusterPlan.BROKER_PORT);
         this.loop = host.loop();
-        this.isOld = source.isOld;
-        this.responses =
-                new SourceResponses(
-                        source, brokers.size(), id -> brokers.get(id).address, target.newRandom());
+        this.source = source;
+        this.responses = new SourceResponses(source, brokers.size(), id -> brokers.get(id).address);
+        this.fetches = new SourceFetches(target, source, responses, brokers.size());
         machine.host().listen(machine.process(), address.port(), this);
     }
 
@@ -93,7 +93,9 @@ public final class SourceBroker implements SimAcceptor {
     }
 
     private short highestVersion(Api<?, ?> api) {
-        return isOld ? KAFKA_2_1.getOrDefault(api.key(), -1).shortValue() : api.highestVersion();
+        return source.isOld
+                ? KAFKA_2_1.getOrDefault(api.key(), -1).shortValue()
+                : api.highestVersion();
     }
 
     private ApiVersionsResponse apiVersions() {
@@ -114,10 +116,6 @@ public final class SourceBroker implements SimAcceptor {
             case MetadataRequest each
                     when each.topics() == null || !each.allowAutoTopicCreation() ->
                     responses.metadata(each);
-            // A follower's fetch moves the high watermark.
-            case FetchRequest each
-                    when each.replicaId() < 0 && each.replicaState().replicaId() < 0 ->
-                    responses.fetch(each);
             case ListOffsetsRequest each -> responses.listOffsets(each);
             case OffsetForLeaderEpochRequest each -> responses.epochEnds(each);
             case DescribeConfigsRequest each -> responses.configs(each);
@@ -134,11 +132,9 @@ public final class SourceBroker implements SimAcceptor {
         };
     }
 
-    private static boolean isEmpty(FetchResponse response) {
-        return response.responses().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .allMatch(each ->
-                        each.errorCode() == 0 && requireNonNull(each.records()).sizeBytes() == 0);
+    /// A follower's fetch would move the high watermark.
+    private static boolean isFromConsumer(FetchRequest request) {
+        return request.replicaId() < 0 && request.replicaState().replicaId() < 0;
     }
 
     /// Serves one request at a time, as Kafka does.
@@ -157,7 +153,7 @@ public final class SourceBroker implements SimAcceptor {
         public void onFrame(ByteBuf frame) {
             frames.add(frame);
             if (frames.size() == 1) {
-                serve(0);
+                serveNext();
             }
         }
 
@@ -166,29 +162,45 @@ public final class SourceBroker implements SimAcceptor {
             frames.clear();
         }
 
-        private void serve(long waitedMs) {
+        private void serveNext() {
+            if (!frames.isEmpty()) {
+                loop.schedule(source.nextDelayMs(), this::serve);
+            }
+        }
+
+        private void serve() {
             if (frames.isEmpty()) {
                 return;
             }
-            ByteBuf frame = frames.element().duplicate();
+            ByteBuf frame = frames.element();
             var reader = new MessageReader(frame);
             RequestHeader header = RequestFrames.readHeader(frame, reader);
             Api<?, ?> api = Apis.of(requireNonNull(ApiKey.of(header.requestApiKey())));
             short version = header.requestApiVersion();
             Message request = api.readRequest(reader, version);
-            Message response = respond(request, version);
-            if (request instanceof FetchRequest fetch
-                    && fetch.minBytes() > 0
-                    && waitedMs < fetch.maxWaitMs()
-                    && isEmpty((FetchResponse) response)) {
-                loop.schedule(POLL_MS, () -> serve(waitedMs + POLL_MS));
+            if (version > highestVersion(api) && request instanceof ApiVersionsRequest) {
+                var error =
+                        new ApiVersionsResponse().errorCode(ErrorCode.UNSUPPORTED_VERSION.code());
+                send(header, api, (short) 0, error);
+            } else if (request instanceof FetchRequest fetch && isFromConsumer(fetch)) {
+                await(header, fetches.begin(fetch, version), fetch.maxWaitMs());
+            } else {
+                send(header, api, version, respond(request, version));
+            }
+        }
+
+        private void await(RequestHeader header, SourceFetches.Fetch fetch, long remainingMs) {
+            if (frames.isEmpty()) {
                 return;
             }
-            if (version > highestVersion(api)) {
-                response =
-                        new ApiVersionsResponse().errorCode(ErrorCode.UNSUPPORTED_VERSION.code());
-                version = 0;
+            if (fetch.poll(remainingMs <= 0) instanceof FetchResponse response) {
+                send(header, Apis.FETCH, header.requestApiVersion(), response);
+            } else {
+                loop.schedule(POLL_MS, () -> await(header, fetch, remainingMs - POLL_MS));
             }
+        }
+
+        private void send(RequestHeader header, Api<?, ?> api, short version, Message response) {
             var writer = new MessageWriter(Unpooled.buffer());
             new ResponseHeader()
                     .correlationId(header.correlationId())
@@ -196,7 +208,7 @@ public final class SourceBroker implements SimAcceptor {
             response.write(writer, version);
             frames.remove();
             connection.send(writer.buffer());
-            serve(0);
+            serveNext();
         }
     }
 }

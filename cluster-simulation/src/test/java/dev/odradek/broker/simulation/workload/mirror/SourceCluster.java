@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// A model of the cluster that a mirror copies, with its applications and its faults. It knows its
@@ -24,17 +25,21 @@ final class SourceCluster {
     static final String GROUP = ClusterPlan.MIRROR_PREFIX + "group";
     static final long IDEMPOTENT_PRODUCER = 0;
 
-    /// The only topic whose faults may halt its mirror. Half of the runs have it.
+    /// The only topic whose faults may halt its mirror. Most runs have it.
     private static final String FRAGILE = ClusterPlan.MIRROR_PREFIX + "fragile";
 
     private static final String LATE = ClusterPlan.MIRROR_PREFIX + "late";
+    private static final String REPARTITION = ClusterPlan.MIRROR_PREFIX + "repartition";
+    private static final long HANGING_PRODUCER = 3;
     private static final int PARTITIONS_MAX = 3;
     private static final long STEP_MS_MAX = 120;
     private static final long FOLLOWER_DELAY_MS_MAX = 1_500;
-    private static final long SHORT_TOMBSTONE_MS = 4_000;
+    private static final long SHORT_TOMBSTONE_MS = 2_500;
+    private static final long SLOW_MS_MAX = 3_000;
     private static final long DEFAULT_TOMBSTONE_MS = 86_400_000;
 
-    /// How long a recreated topic without an ID stays empty. `mirroring.md` states this limit.
+    /// How long a recreated topic stays empty if fetches have no topic ID. `mirroring.md` states
+    /// this limit.
     private static final long REFILL_MS = 1_100;
 
     record Topic(
@@ -50,6 +55,9 @@ final class SourceCluster {
     /// Whether the brokers have only the request versions of Kafka 2.1.
     final boolean isOld;
 
+    /// Whether the leaders redirect consumers to a follower.
+    final boolean redirects;
+
     final Map<String, Topic> topics = new TreeMap<>();
     final Map<TopicPartition, Commit> offsets = new TreeMap<>();
     final Map<String, Commit> commitsByMetadata = new HashMap<>();
@@ -58,8 +66,18 @@ final class SourceCluster {
     private final SimCluster target;
     private final SplittableRandom random;
     private final Set<TopicPartition> idle = new HashSet<>();
-    private final Map<TopicPartition, Long> highestStarts = new HashMap<>();
+    private final Map<TopicPartition, TreeSet<Long>> starts = new HashMap<>();
+
+    /// Whether [#FRAGILE] has no other faults, which usually halt it first.
+    private final boolean onlyLosesTombstones;
+
     private boolean hasCauseToHalt;
+    private boolean hasHangingTransactions;
+
+    /// Whether [#FRAGILE] has begun to remove tombstones sooner. It then never returns to keeping
+    /// them longer, because a copier can miss both changes, as `mirroring.md` states.
+    private boolean isTightened;
+
     private boolean isFrozen;
     private long timestampMs;
     private long refillAtMs = Long.MIN_VALUE;
@@ -68,10 +86,15 @@ final class SourceCluster {
         this.target = target;
         this.random = target.newRandom();
         this.isOld = random.nextBoolean();
-        create(ClusterPlan.MIRROR_PREFIX + "plain", false);
+        this.redirects = !isOld && random.nextInt(3) == 0;
+        create(random.nextInt(3) == 0 ? REPARTITION : ClusterPlan.MIRROR_PREFIX + "plain", false);
         create(ClusterPlan.MIRROR_PREFIX + "compacted", true);
-        if (random.nextBoolean()) {
-            create(FRAGILE, random.nextInt(3) == 0);
+        this.onlyLosesTombstones = random.nextInt(4) == 0;
+        if (onlyLosesTombstones || random.nextBoolean()) {
+            create(FRAGILE, onlyLosesTombstones || random.nextInt(3) == 0);
+        }
+        for (int i = random.nextInt(8); i > 0; i--) {
+            any(logs()).elect(random.nextInt(BROKERS), 0);
         }
         for (int i = random.nextInt(30); i > 0; i--) {
             write(any(logs()));
@@ -96,7 +119,17 @@ final class SourceCluster {
 
     /// Returns the highest log start offset that any partition of this name has had.
     long highestStart(TopicPartition name) {
-        return highestStarts.getOrDefault(name, 0L);
+        return starts.containsKey(name) ? starts.get(name).last() : 0;
+    }
+
+    /// Whether any partition of this name has had that log start offset.
+    boolean hasHadStart(TopicPartition name, long offset) {
+        return starts.containsKey(name) && starts.get(name).contains(offset);
+    }
+
+    /// Returns how long a broker takes to begin the next request.
+    long nextDelayMs() {
+        return !isFrozen && random.nextInt(100) == 0 ? random.nextLong(SLOW_MS_MAX) : 0;
     }
 
     /// Runs the applications and the faults until [#freeze].
@@ -106,15 +139,22 @@ final class SourceCluster {
         }
         SourceLog log = any(logs());
         Topic topic = requireNonNull(topics.get(log.name.topic()));
-        switch (random.nextInt(30)) {
+        switch (random.nextInt(33)) {
             case 0, 1, 2, 3 -> commitOffset(log);
             case 4, 5, 6 -> endTransactions(log);
             case 7 -> elect(log);
             case 8, 9 -> clean(topic, log);
             case 10 -> grow(topic);
             case 11 -> {
-                if (topic.name.equals(FRAGILE)) {
+                if (topic.name.equals(FRAGILE) && !onlyLosesTombstones) {
                     loseRecords(topic, log);
+                }
+            }
+            case 12 -> purge(topic, log);
+            case 13 -> slowDown(topic, log);
+            case 14 -> {
+                if (random.nextInt(4) == 0) {
+                    changeConfigs(topic);
                 }
             }
             default -> write(log);
@@ -127,13 +167,34 @@ final class SourceCluster {
         isFrozen = true;
     }
 
+    boolean isFrozen() {
+        return isFrozen;
+    }
+
+    /// Lets a few transactions hang from now on: only [#endHangingTransactions] ends them.
+    void allowHangingTransactions() {
+        hasHangingTransactions = true;
+    }
+
+    boolean hasHangingTransaction(SourceLog log) {
+        return log.openTransactions().containsKey(HANGING_PRODUCER);
+    }
+
+    /// Aborts the hanging transactions, as an operator does with `kafka-transactions.sh abort`.
+    void endHangingTransactions() {
+        logs().stream()
+                .filter(this::hasHangingTransaction)
+                .forEach(log -> append(log, Kind.ABORT, HANGING_PRODUCER));
+    }
+
+    /// Ends all transactions but the hanging ones.
     void endTransactions() {
         logs().forEach(this::endTransactions);
     }
 
     private void endTransactions(SourceLog log) {
-        log.openTransactions()
-                .keySet()
+        log.openTransactions().keySet().stream()
+                .filter(id -> id != HANGING_PRODUCER)
                 .forEach(id -> append(log, random.nextBoolean() ? Kind.COMMIT : Kind.ABORT, id));
     }
 
@@ -164,7 +225,9 @@ final class SourceCluster {
                 new SourceLog(
                         new TopicPartition(topic.name, topic.logs.size()),
                         random.nextInt(BROKERS),
-                        random.nextInt(3) == 0 ? random.nextInt(100) : 0);
+                        random.nextInt(3) == 0 && !awaitsRefill(topic.name)
+                                ? random.nextInt(100)
+                                : 0);
         if (!topic.logs.isEmpty() && random.nextInt(3) == 0) {
             idle.add(log.name);
         }
@@ -172,9 +235,17 @@ final class SourceCluster {
         onChanged("created", log);
     }
 
+    private boolean awaitsRefill(String topic) {
+        return topic.equals(FRAGILE) && target.clock.monotonicMs() < refillAtMs;
+    }
+
     private void write(SourceLog log) {
-        if (idle.contains(log.name)
-                || (log.name.topic().equals(FRAGILE) && target.clock.monotonicMs() < refillAtMs)) {
+        if (idle.contains(log.name) || awaitsRefill(log.name.topic())) {
+            return;
+        }
+        if (hasHangingTransactions && random.nextInt(300) == 0) {
+            append(log, Kind.TRANSACTIONAL, HANGING_PRODUCER);
+            onChanged("hanging transaction", log);
             return;
         }
         if (random.nextInt(30) == 0) {
@@ -224,23 +295,102 @@ final class SourceCluster {
         onChanged("cleaned", log);
     }
 
+    /// Deletes records that may not be copied yet, where that is no cause to halt.
+    private void purge(Topic topic, SourceLog log) {
+        if (topic.name.equals(REPARTITION) || (!isOld && random.nextInt(3) == 0)) {
+            endTransactions(log);
+            grow(log.name);
+            log.deleteBefore(log.highWatermark - random.nextInt(6));
+            onChanged("purged", log);
+        }
+    }
+
+    /// Withholds the records of a partition for a while. If it is compacted, its tombstones may
+    /// expire meanwhile.
+    private void slowDown(Topic topic, SourceLog log) {
+        if (!topic.name.equals(FRAGILE) || !topic.isCompacted) {
+            if (random.nextInt(3) == 0) {
+                withhold(log, random.nextLong(SLOW_MS_MAX));
+            }
+            return;
+        }
+        if (target.clock.monotonicMs() < log.withheldUntilMs) {
+            return;
+        }
+        long expiryMs = SHORT_TOMBSTONE_MS + STEP_MS_MAX;
+        withhold(log, expiryMs + (random.nextBoolean() ? 1 : random.nextLong(3 * SLOW_MS_MAX)));
+        grow(log.name);
+        grow(log.name);
+        target.operator.schedule(expiryMs, () -> expireTombstones(log));
+    }
+
+    private void withhold(SourceLog log, long durationMs) {
+        log.withheldUntilMs =
+                Math.max(log.withheldUntilMs, target.clock.monotonicMs() + durationMs);
+        onChanged("withheld for " + durationMs + " ms", log);
+    }
+
+    /// Cleans a log of [#FRAGILE] with a short retention, which begins just before or ends just
+    /// after.
+    private void expireTombstones(SourceLog log) {
+        Topic topic = requireNonNull(topics.get(FRAGILE));
+        if (isFrozen || !topic.isCompacted || !topic.logs.contains(log)) {
+            return;
+        }
+        if (topic.tombstoneMs > SHORT_TOMBSTONE_MS) {
+            tighten(topic);
+        }
+        clean(requireNonNull(topics.get(FRAGILE)), log);
+        relax(requireNonNull(topics.get(FRAGILE)));
+    }
+
+    private void changeConfigs(Topic topic) {
+        if (!topic.name.equals(FRAGILE)) {
+            configure(topic, topic.isCompacted, DEFAULT_TOMBSTONE_MS * random.nextInt(1, 4));
+        } else if (random.nextBoolean()) {
+            tighten(topic);
+        } else {
+            relax(topic);
+        }
+    }
+
+    private void tighten(Topic topic) {
+        hasCauseToHalt = true;
+        isTightened = true;
+        configure(topic, true, SHORT_TOMBSTONE_MS);
+    }
+
+    private void relax(Topic topic) {
+        if (isTightened) {
+            return;
+        }
+        if (random.nextBoolean()) {
+            configure(topic, topic.isCompacted, DEFAULT_TOMBSTONE_MS);
+        } else {
+            configure(topic, false, topic.tombstoneMs);
+        }
+    }
+
+    private void configure(Topic topic, boolean isCompacted, long tombstoneMs) {
+        topics.put(
+                topic.name, new Topic(topic.name, topic.id, isCompacted, tombstoneMs, topic.logs));
+        target.events.count(MirrorEvent.SOURCE_CONFIG_CHANGED);
+        target.note(
+                "configured: %s of the source, compacted: %s, delete.retention.ms: %d"
+                        .formatted(topic.name, isCompacted, tombstoneMs));
+    }
+
     private void loseRecords(Topic topic, SourceLog log) {
         hasCauseToHalt = true;
         switch (random.nextInt(5)) {
             case 0 -> {
                 onChanged("deleted", log);
                 topic.logs.forEach(each -> offsets.remove(each.name));
-                create(topic.name, topic.isCompacted);
-                if (isOld) {
+                if (isOld || redirects) {
                     refillAtMs = target.clock.monotonicMs() + REFILL_MS;
-                    target.operator.schedule(
-                            REFILL_MS,
-                            () -> {
-                                if (!isFrozen) {
-                                    grow(log.name);
-                                }
-                            });
+                    target.operator.schedule(REFILL_MS, () -> refill(log));
                 }
+                create(topic.name, topic.isCompacted);
             }
             case 1, 2 -> {
                 write(log);
@@ -256,6 +406,22 @@ final class SourceCluster {
         grow(log.name);
     }
 
+    /// Writes to the successor of a deleted log. It may then start after the end of the copy, like
+    /// a log whose records have expired.
+    private void refill(SourceLog deleted) {
+        if (isFrozen || !(log(FRAGILE, deleted.name.partition()) instanceof SourceLog log)) {
+            return;
+        }
+        grow(log.name);
+        if (random.nextBoolean() && !awaitsRefill(FRAGILE) && !idle.contains(log.name)) {
+            log.end = Math.max(log.end, deleted.end + 1);
+            append(log, Kind.PLAIN, -1);
+            endTransactions(log);
+            log.deleteBefore(deleted.end + 1);
+            onChanged("expired", log);
+        }
+    }
+
     /// A log that has grown again hides a loss from a copier that compares only offsets.
     private void grow(TopicPartition name) {
         for (int i = random.nextInt(8); i > 0; i--) {
@@ -266,7 +432,7 @@ final class SourceCluster {
     }
 
     private void onChanged(String change, SourceLog log) {
-        highestStarts.merge(log.name, log.start, Math::max);
+        starts.computeIfAbsent(log.name, _ -> new TreeSet<>()).add(log.start);
         target.note(change + ": " + log);
     }
 

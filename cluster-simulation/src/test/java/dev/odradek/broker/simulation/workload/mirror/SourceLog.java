@@ -33,6 +33,9 @@ final class SourceLog {
     /// Below `end` only while a new leader waits for its followers.
     long highWatermark;
 
+    /// The monotonic time until which fetches return no records, as from a slow remote store.
+    long withheldUntilMs = Long.MIN_VALUE;
+
     SourceLog(TopicPartition name, int leader, long start) {
         this.name = name;
         this.leader = leader;
@@ -72,6 +75,7 @@ final class SourceLog {
         sequences.merge(producerId, isData ? entries.size() : 0, Integer::sum);
         batches.add(
                 new SourceBatch(
+                        this,
                         batches.isEmpty() ? null : batches.getLast(),
                         kind,
                         writer,

@@ -3,17 +3,11 @@ package dev.odradek.broker.simulation.workload.mirror;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.simulation.workload.mirror.SourceCluster.Topic;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.DescribeConfigsRequest;
 import dev.odradek.wire.message.DescribeConfigsResponse;
 import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResult;
 import dev.odradek.wire.message.DescribeGroupsResponse;
-import dev.odradek.wire.message.FetchRequest;
-import dev.odradek.wire.message.FetchRequest.FetchPartition;
-import dev.odradek.wire.message.FetchResponse;
-import dev.odradek.wire.message.FetchResponse.FetchableTopicResponse;
-import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.message.ListGroupsResponse;
 import dev.odradek.wire.message.ListGroupsResponse.ListedGroup;
 import dev.odradek.wire.message.ListOffsetsRequest;
@@ -38,37 +32,28 @@ import dev.odradek.wire.message.OffsetForLeaderEpochRequest.OffsetForLeaderParti
 import dev.odradek.wire.message.OffsetForLeaderEpochResponse;
 import dev.odradek.wire.message.OffsetForLeaderEpochResponse.EpochEndOffset;
 import dev.odradek.wire.message.OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the responses of one [SourceBroker] from the state of the [SourceCluster].
+/// Builds the responses of one [SourceBroker], except to fetches, from the state of the
+/// [SourceCluster].
 final class SourceResponses {
     private static final int COORDINATOR = 0;
-    private static final int BATCHES_MAX = 12;
     private static final long EARLIEST = -2;
     private static final byte TOPIC_CONFIG = 1;
 
     private final SourceCluster source;
     private final int brokerId;
     private final IntFunction<PeerAddress> addresses;
-    private final SplittableRandom random;
 
-    SourceResponses(
-            SourceCluster source,
-            int brokerId,
-            IntFunction<PeerAddress> addresses,
-            SplittableRandom random) {
+    SourceResponses(SourceCluster source, int brokerId, IntFunction<PeerAddress> addresses) {
         this.source = source;
         this.brokerId = brokerId;
         this.addresses = addresses;
-        this.random = random;
     }
 
     MetadataResponse metadata(MetadataRequest request) {
@@ -103,54 +88,6 @@ final class SourceResponses {
                                     .leaderEpoch(log.epoch()));
         }
         return result.topicId(topic.id());
-    }
-
-    FetchResponse fetch(FetchRequest request) {
-        var response = new FetchResponse();
-        for (var topic : request.topics()) {
-            String name =
-                    source.topics.values().stream()
-                            .filter(each -> each.id().equals(topic.topicId()))
-                            .map(Topic::name)
-                            .findFirst()
-                            .orElse(topic.topic());
-            response.responses()
-                    .add(
-                            new FetchableTopicResponse()
-                                    .topic(name)
-                                    .topicId(topic.topicId())
-                                    .partitions(
-                                            map(topic.partitions(), each -> fetch(name, each))));
-        }
-        return response;
-    }
-
-    private PartitionData fetch(String topic, FetchPartition request) {
-        var result =
-                new PartitionData()
-                        .partitionIndex(request.partition())
-                        .highWatermark(-1)
-                        .records(new BufferedRecords(Unpooled.EMPTY_BUFFER));
-        SourceLog log = source.log(topic, request.partition());
-        ErrorCode error =
-                topic.isEmpty()
-                        ? ErrorCode.UNKNOWN_TOPIC_ID
-                        : errorOf(log, request.currentLeaderEpoch());
-        if (log == null || error != ErrorCode.NONE) {
-            return result.errorCode(error.code());
-        }
-        if (request.fetchOffset() < log.start || request.fetchOffset() > log.end) {
-            return result.errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code());
-        }
-        int count = random.nextInt(1, BATCHES_MAX);
-        int wholeBytes = log.read(request.fetchOffset(), count).readableBytes();
-        ByteBuf records = log.read(request.fetchOffset(), count + 1);
-        // The size limit may cut the last batch.
-        records.writerIndex(random.nextInt(wholeBytes, records.writerIndex() + 1));
-        return result.highWatermark(log.highWatermark)
-                .lastStableOffset(log.lastStableOffset())
-                .logStartOffset(log.start)
-                .records(new BufferedRecords(records));
     }
 
     ListOffsetsResponse listOffsets(ListOffsetsRequest request) {
@@ -218,7 +155,7 @@ final class SourceResponses {
         return result.leaderEpoch(end.getKey()).endOffset(end.getValue());
     }
 
-    private ErrorCode errorOf(@Nullable SourceLog log, int epoch) {
+    ErrorCode errorOf(@Nullable SourceLog log, int epoch) {
         if (log == null) {
             return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
         }
