@@ -224,6 +224,7 @@ public final class MirroredPartition {
         if (batch.isTransactional()) {
             openTransactions.put(batch.producerId(), original.writer.id());
         }
+        List<Entry> needed = original.expiredTombstones.stream().filter(this::isLive).toList();
         List<Entry> entries = new ArrayList<>();
         cursor.open(batch);
         while (cursor.next()) {
@@ -242,6 +243,13 @@ public final class MirroredPartition {
                 liveKeys.put(entry.key(), entry.offset());
             }
         }
+        ViolationException.check(
+                entries.containsAll(needed) || hasLost(),
+                NO_SILENT_GAP,
+                "%s has %s without the tombstones %s",
+                name,
+                entries,
+                needed);
         ViolationException.check(
                 original.entries.containsAll(entries)
                         && (original.retained.stream()

@@ -52,6 +52,9 @@ final class SourceBatch {
 
     boolean isBeforeLogStart;
 
+    /// The time of the first compaction that included this batch.
+    long cleanedMs = Long.MAX_VALUE;
+
     SourceBatch(
             SourceLog log,
             @Nullable SourceBatch previous,

@@ -286,7 +286,7 @@ final class SourceCluster {
 
     private void clean(Topic topic, SourceLog log) {
         if (topic.isCompacted) {
-            log.compact(target.clock.wallMs() - topic.tombstoneMs);
+            log.compact(target.clock.wallMs(), topic.tombstoneMs);
         } else {
             long copied =
                     target.durability.of(log.name).map(each -> each.lineage.committed()).orElse(0L);
@@ -314,13 +314,16 @@ final class SourceCluster {
             }
             return;
         }
-        if (target.clock.monotonicMs() < log.withheldUntilMs) {
+        if (target.clock.monotonicMs() < log.withheldUntilMs || idle.contains(log.name)) {
             return;
         }
         long expiryMs = SHORT_TOMBSTONE_MS + STEP_MS_MAX;
         withhold(log, expiryMs + (random.nextBoolean() ? 1 : random.nextLong(3 * SLOW_MS_MAX)));
         grow(log.name);
         grow(log.name);
+        clean(topic, log);
+        // Further writes would replace the tombstones.
+        idle.add(log.name);
         target.operator.schedule(expiryMs, () -> expireTombstones(log));
     }
 
@@ -333,6 +336,7 @@ final class SourceCluster {
     /// Cleans a log of [#FRAGILE] with a short retention, which begins just before or ends just
     /// after.
     private void expireTombstones(SourceLog log) {
+        idle.remove(log.name);
         Topic topic = requireNonNull(topics.get(FRAGILE));
         if (isFrozen || !topic.isCompacted || !topic.logs.contains(log)) {
             return;

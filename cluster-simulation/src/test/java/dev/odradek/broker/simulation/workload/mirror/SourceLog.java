@@ -136,19 +136,21 @@ final class SourceLog {
         batches.forEach(batch -> batch.isBeforeLogStart = batch.nextOffset() <= start);
     }
 
-    /// Compacts the records outside transactions. Like Kafka, it always keeps the last batch.
-    void compact(long tombstonesBeforeMs) {
+    /// Compacts the records outside transactions. Like Kafka, it always keeps the last batch, and
+    /// counts the retention of a tombstone from its first compaction.
+    void compact(long nowMs, long tombstoneMs) {
         Set<Long> laterKeys = new HashSet<>();
         for (SourceBatch batch :
                 batches.reversed().stream()
                         .skip(1)
                         .filter(each -> each.kind == Kind.PLAIN)
                         .toList()) {
+            batch.cleanedMs = Math.min(batch.cleanedMs, nowMs);
             for (Entry entry : List.copyOf(batch.retained).reversed()) {
                 if (!laterKeys.add(entry.key())) {
                     batch.retained.remove(entry);
                 } else if (entry.value() == Entry.TOMBSTONE
-                        && batch.timestampMs < tombstonesBeforeMs) {
+                        && nowMs - batch.cleanedMs > tombstoneMs) {
                     batch.retained.remove(entry);
                     batch.expiredTombstones.add(entry);
                 }
