@@ -90,8 +90,10 @@ public final class ReplicaContents {
         }
     }
 
-    private static boolean isCompacted(Partition partition) {
-        return partition.log().config().compaction().enabled();
+    /// Replicas keep their differences when compaction is switched off.
+    private boolean isCompacted(Partition partition) {
+        return partition.log().config().compaction().enabled()
+                || durability.isCompacted(partition.topicPartition());
     }
 
     private boolean recordsMatch(TopicPartition partition, ByteBuf batches) {

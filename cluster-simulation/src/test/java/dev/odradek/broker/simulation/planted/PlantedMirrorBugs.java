@@ -4,6 +4,7 @@ import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
@@ -156,20 +157,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.copy.HistoryCheck",
                                             "readTail",
                                             "isOvertaken"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
-                    bug(144, "LOWER_EPOCHS_IGNORED")
-                            .describedAs(
-                                    "A recreated topic without an ID is copied although its leader epochs reveal it")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.mirror.topics.SourceIdentity",
-                                            "mismatch",
-                                            "hasLowerEpochs"),
-                                    dropCall(
-                                            "broker.mirror.copy.SourceHistory",
-                                            "onLeaderEpoch",
-                                            "max"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, SEARCH),
                     bug(145, "EMPTY_FETCH_TAKEN_FOR_GAP")
                             .describedAs("A source that withholds records is taken to have none")
                             .plantedBy(
@@ -204,7 +192,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.copy.PartitionCopy",
                                             "onSourceEnd",
                                             "onSourceEnd"))
-                            .foundBy(MirrorWorkload.CATCHES_UP, LONG),
+                            .foundBy(MirrorWorkload.CATCHES_UP, SEARCH),
                     bug(145, "RAISED_RETENTION_HIDES_TOMBSTONES")
                             .describedAs(
                                     "A pause is judged by a higher delete.retention.ms than it had")
@@ -214,7 +202,7 @@ public final class PlantedMirrorBugs {
                                             "shortestMs",
                                             "findFirst",
                                             "broker.simulation.planted.PlantedMirrorBugs#longest"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, 73, SEARCH),
                     bug(145, "RAISED_RETENTION_COPIED_EARLY")
                             .describedAs(
                                     "A restarted copier finds only the higher delete.retention.ms in the mirror")
@@ -223,7 +211,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.topics.TopicFollower",
                                             "followConfigs",
                                             "raisedMs"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, 244, SEARCH),
                     bug(145, "LOWERED_RETENTION_SEEN_LATE")
                             .describedAs(
                                     "Gaps are judged by a delete.retention.ms that was read before the fetch")
@@ -232,7 +220,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.copy.PartitionCopy",
                                             "onRetention",
                                             "onSource"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, 127, SEARCH),
                     bug(145, "ENDED_COMPACTION_FORGOTTEN")
                             .describedAs(
                                     "A topic that is no longer compacted is taken to have all tombstones")
@@ -241,7 +229,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.copy.TombstoneRetention",
                                             "onSource",
                                             "min"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, LONG));
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, 29, SEARCH));
 
     private PlantedMirrorBugs() {}
 

@@ -289,9 +289,12 @@ public final class MirroredPartition {
                 onSkipped(each);
                 continue;
             }
+            // The log start may be inside a batch, of which only deleted records are left.
+            long deletedBefore = Math.min(continuedAt, each.log.start);
             boolean isNeeded =
                     each.kind != Kind.FOREIGN_CONTROL
-                            && (!each.retained.isEmpty()
+                            && (each.retained.stream()
+                                            .anyMatch(entry -> entry.offset() >= deletedBefore)
                                     || each.expiredTombstones.stream().anyMatch(this::isLive));
             ViolationException.check(
                     !isNeeded || (last == null && isBeforeCopy(each, logStart)),
