@@ -92,11 +92,10 @@ record BatchFingerprint(
             return true;
         }
         if (checksums.isEmpty() && producerId == BatchLayout.NO_PRODUCER_ID) {
-            // The copy's last batch has no records and no producer. If it has a timestamp, a
-            // cleaner
-            // has emptied it. Otherwise it stands for offsets without records or for a control
-            // batch that is not a transaction marker, so the source must have no records there
-            // either, except those that compaction removes from the end of a log.
+            // The copy's last batch has no records and no producer. Unless a cleaner has emptied
+            // it, it stands for offsets without records or for a control batch that is not a
+            // transaction marker. The source must then have no records there either, except those
+            // that compaction removes from the end of a log.
             boolean isPlaceholder = baseOffset == end - 1 && timestampMs < 0;
             return isPlaceholder
                     && (isCompacted

@@ -36,7 +36,7 @@ class BlockedPartitionsTest extends CopierFixture {
     @Test
     void limitsTheNumberOfReasonsAndRepeatsThemRarely() {
         for (int i = 0; i < 20; i++) {
-            source.log(i).end = i + 1;
+            source.log(i).end = i + 1L;
         }
         start();
         tasks.runForMs(280_000);
