@@ -771,7 +771,7 @@ final class KnownFaults {
                             tested(
                                     144,
                                     "Kafka pull request 22248: expired records and recreated topics are skipped silently",
-                                    "RecordCopierTest.haltsWhenRecordsExpireBeforeTheyAreCopied",
+                                    "LogStartSkipTest.continuesAtTheStartOfTheSameTopicAndReportsIt",
                                     "MirrorTopicsTest.haltsIfTheSourceTopicWasRecreated"),
                             tested(
                                     145,
