@@ -98,6 +98,7 @@ class MirrorCommandIT {
                         .contains(
                                 "odradek_mirror_copier_lagrecords{topic=\"shop-orders\"} 0",
                                 "odradek_mirror_copier_blockedpartitions{",
+                                "odradek_mirror_copier_skippedrecords{",
                                 "odradek_mirror_copier_copied_bytes_total ");
             }
             assertThat(mirror(0, BOTH + "stop --topics shop-orders"))

@@ -31,6 +31,10 @@ public final class Mirror implements AutoCloseable {
     /// every this many mirrored topics, because each call reads the configs of all topics.
     private static final int TOPICS_PER_INTERVAL = 500;
 
+    /// Both pauses grow by [Options#intervalMs] for every this many mirrored partitions, because
+    /// each round reads the leaders or the end offsets of all of them.
+    private static final int PARTITIONS_PER_INTERVAL = 2_000;
+
     private static final long AFTER_CREATION_MS = 200;
 
     /// The number of consecutive attempts to copy topics or group offsets that a problem must
@@ -43,10 +47,15 @@ public final class Mirror implements AutoCloseable {
 
     /// @param groups null to copy no offsets
     /// @param bytesPerSecond 0 for no limit
+    /// @param replicationFactor of new mirrors; null to derive it from each source topic
     /// @param intervalMs the pause between two rounds of copying topic metadata, and between two
     ///   rounds of copying group offsets
     public record Options(
-            Selection topics, @Nullable Selection groups, long bytesPerSecond, long intervalMs) {}
+            Selection topics,
+            @Nullable Selection groups,
+            long bytesPerSecond,
+            @Nullable Short replicationFactor,
+            long intervalMs) {}
 
     private final TaskQueue loop;
     private final long intervalMs;
@@ -69,7 +78,13 @@ public final class Mirror implements AutoCloseable {
         this.intervalMs = options.intervalMs();
         this.topics =
                 new TopicFollower(
-                        source, target, clock, options.topics(), options.bytesPerSecond(), random);
+                        source,
+                        target,
+                        clock,
+                        options.topics(),
+                        options.bytesPerSecond(),
+                        random,
+                        options.replicationFactor());
         this.groups =
                 options.groups() == null
                         ? null
@@ -82,7 +97,7 @@ public final class Mirror implements AutoCloseable {
                 () -> topics.follow().thenApply(_ -> topicObstacles()),
                 this::topicPauseMs);
         if (groups != null) {
-            repeat("Group offsets", groups::follow, () -> intervalMs);
+            repeat("Group offsets", groups::follow, this::groupPauseMs);
         }
     }
 
@@ -116,7 +131,12 @@ public final class Mirror implements AutoCloseable {
     private long topicPauseMs() {
         return topics.hasCreated()
                 ? AFTER_CREATION_MS
-                : intervalMs * (1 + mirrors().size() / TOPICS_PER_INTERVAL);
+                : Math.max(
+                        groupPauseMs(), intervalMs * (1 + mirrors().size() / TOPICS_PER_INTERVAL));
+    }
+
+    private long groupPauseMs() {
+        return intervalMs * (1 + copier().progress().size() / PARTITIONS_PER_INTERVAL);
     }
 
     private void repeat(

@@ -169,7 +169,7 @@ public final class MirrorStop {
     ///
     /// @param groups the groups whose offsets are copied. All others are only compared
     public CompletableFuture<Result> planned(RemoteCluster source, Selection groups) {
-        var topics = new TopicFollower(source, target, clock, selection, 0, null);
+        var topics = new TopicFollower(source, target, clock, selection, 0, null, null);
         var copy = new FinalCopy(source, target, clock, topics, selection, groups);
         return step("No mirror was stopped", () -> copy.catchUp().thenAccept(this::choose))
                 .whenComplete((_, _) -> topics.close())

@@ -279,7 +279,8 @@ class MirrorTopicsTest extends TwoClusters {
                         loop,
                         ALL,
                         0,
-                        new SplittableRandom(1))) {
+                        new SplittableRandom(1),
+                        null)) {
             await(topics.follow());
             assertThat(Collections.frequency(target.requests, ApiKey.CREATE_TOPICS)).isEqualTo(3);
             IntStream.range(0, 3_000).forEach(i -> source.topic("t" + i).partitions = 10);

@@ -36,7 +36,7 @@ class TwoClusters {
                         target.connect(),
                         loop,
                         random,
-                        new Mirror.Options(ALL, ALL, 0, 1_000));
+                        new Mirror.Options(ALL, ALL, 0, null, 1_000));
         mirror.start();
         settle();
         return mirror;

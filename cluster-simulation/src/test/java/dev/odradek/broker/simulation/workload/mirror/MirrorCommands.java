@@ -86,7 +86,8 @@ final class MirrorCommands {
         if (isEnded || machine.isRunning()) {
             return;
         }
-        var options = new Mirror.Options(ALL, ALL, random.nextInt(5) == 0 ? 3_000 : 0, INTERVAL_MS);
+        var options =
+                new Mirror.Options(ALL, ALL, random.nextInt(5) == 0 ? 3_000 : 0, null, INTERVAL_MS);
         start(
                 machine,
                 (source, target) -> {

@@ -72,7 +72,6 @@ final class SourceCluster {
     private final boolean onlyLosesTombstones;
 
     private boolean hasCauseToHalt;
-    private boolean hasHangingTransactions;
 
     /// Whether [#FRAGILE] has begun to remove tombstones sooner. It then never returns to keeping
     /// them longer, because a copier can miss both changes, as `mirroring.md` states.
@@ -171,22 +170,6 @@ final class SourceCluster {
         return isFrozen;
     }
 
-    /// Lets a few transactions hang from now on: only [#endHangingTransactions] ends them.
-    void allowHangingTransactions() {
-        hasHangingTransactions = true;
-    }
-
-    boolean hasHangingTransaction(SourceLog log) {
-        return log.openTransactions().containsKey(HANGING_PRODUCER);
-    }
-
-    /// Aborts the hanging transactions, as an operator does with `kafka-transactions.sh abort`.
-    void endHangingTransactions() {
-        logs().stream()
-                .filter(this::hasHangingTransaction)
-                .forEach(log -> append(log, Kind.ABORT, HANGING_PRODUCER));
-    }
-
     /// Ends all transactions but the hanging ones.
     void endTransactions() {
         logs().forEach(this::endTransactions);
@@ -243,7 +226,7 @@ final class SourceCluster {
         if (idle.contains(log.name) || awaitsRefill(log.name.topic())) {
             return;
         }
-        if (hasHangingTransactions && random.nextInt(300) == 0) {
+        if (random.nextInt(300) == 0) {
             append(log, Kind.TRANSACTIONAL, HANGING_PRODUCER);
             onChanged("hanging transaction", log);
             return;

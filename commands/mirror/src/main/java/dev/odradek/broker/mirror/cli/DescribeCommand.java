@@ -46,10 +46,6 @@ final class DescribeCommand {
         this.output = output;
     }
 
-    boolean run(Selection topics, Selection groups) {
-        return run(topics, groups, OffsetsReport.DEFAULT_AGE_MAX_MS);
-    }
-
     /// Prints the mirrors. Returns false if a mirror has halted or is blocked, if its lag is
     /// unknown, or if a group is behind and the copied offsets are older than `offsetsAgeMaxMs`.
     boolean run(Selection topics, Selection groups, long offsetsAgeMaxMs) {

@@ -40,6 +40,9 @@ final class MetricsPage implements HttpPages {
         addByTopic(
                 "BlockedPartitions",
                 all -> all.stream().filter(each -> each.obstacle() != null).count());
+        addByTopic(
+                "SkippedRecords",
+                all -> all.stream().mapToLong(CopyProgress::skippedRecords).sum());
     }
 
     private void addByTopic(String name, Function<List<CopyProgress>, @Nullable Long> measure) {

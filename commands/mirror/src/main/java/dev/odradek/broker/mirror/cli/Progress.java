@@ -17,10 +17,6 @@ record Progress(
         long copiedBytes,
         Map<TopicPartition, CopyProgress> partitions,
         Set<String> uncopiedTopics) {
-    Progress(long timeMs, long copiedBytes, Map<TopicPartition, CopyProgress> partitions) {
-        this(timeMs, copiedBytes, partitions, Set.of());
-    }
-
     /// Returns the offsets that remain to be copied, or null if any partition's are unknown.
     static @Nullable Long lag(Collection<CopyProgress> partitions) {
         // Without partitions the lag is unknown, not 0: a copier that has not found its topics yet

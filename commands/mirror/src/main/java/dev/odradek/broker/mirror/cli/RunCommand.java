@@ -31,6 +31,7 @@ final class RunCommand {
                         options.topics(),
                         options.groups(),
                         options.bytesPerSecond(),
+                        options.replicationFactor(),
                         ROUND_INTERVAL_MS);
         this.mirror =
                 onLoop(() ->
@@ -77,7 +78,8 @@ final class RunCommand {
                 new Progress(
                         environment.clock().monotonicMs(),
                         mirror.copier().copiedBytes(),
-                        mirror.copier().progress()));
+                        mirror.copier().progress(),
+                        mirror.copier().uncopiedTopics()));
     }
 
     private <T> T onLoop(Supplier<T> task) {

@@ -15,11 +15,7 @@ import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
-import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.MetadataRequest;
-import dev.odradek.wire.message.MetadataResponse;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,14 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// and offsets.
 final class TopicSurvey {
     /// What one cluster reports of the topics.
-    ///
-    /// @param factors the replicas of each topic's partition with the fewest, since a reassignment
-    ///   adds some for a while
     private record Snapshot(
-            RemoteCluster cluster,
-            RemoteMetadata view,
-            Results<String, TopicConfigs> configs,
-            Map<String, Integer> factors) {
+            RemoteCluster cluster, RemoteMetadata view, Results<String, TopicConfigs> configs) {
         boolean has(String topic) {
             return view.topics().containsKey(topic);
         }
@@ -85,29 +75,8 @@ final class TopicSurvey {
                     var known =
                             topics.keySet().stream().filter(view.topics()::containsKey).toList();
                     return TopicConfigs.read(cluster, known)
-                            .thenCombine(
-                                    readFactors(cluster),
-                                    (configs, factors) ->
-                                            new Snapshot(cluster, view, configs, factors));
+                            .thenApply(configs -> new Snapshot(cluster, view, configs));
                 });
-    }
-
-    private static CompletableFuture<Map<String, Integer>> readFactors(RemoteCluster cluster) {
-        return cluster.sendToAny(
-                        Apis.METADATA,
-                        _ -> new MetadataRequest().topics(null).allowAutoTopicCreation(false))
-                .thenApply(TopicSurvey::factors);
-    }
-
-    private static Map<String, Integer> factors(MetadataResponse response) {
-        var factors = new HashMap<String, Integer>();
-        for (var topic : response.topics()) {
-            for (var partition : topic.partitions()) {
-                factors.merge(
-                        String.valueOf(topic.name()), partition.replicaNodes().size(), Math::min);
-            }
-        }
-        return factors;
     }
 
     private void compare(Snapshot from, Snapshot to) {
@@ -207,8 +176,10 @@ final class TopicSurvey {
         for (int index = 0; index < Math.min(wanted, actual); index++) {
             topic.partitions.add(new TopicPartition(name, index));
         }
-        if (from.factors.get(name) instanceof Integer original
-                && to.factors.get(name) instanceof Integer copy) {
+        // A reassignment adds replicas to some partitions for a while.
+        int original = from.view.fewestReplicas(name);
+        int copy = to.view.fewestReplicas(name);
+        if (original > 0 && copy > 0) {
             int brokers = to.view.brokers().size();
             int factorMax = chosenFactor == null ? brokers : Math.min(brokers, chosenFactor);
             topic.findings.addAll(configs.compareReplication(original, copy, factorMax));

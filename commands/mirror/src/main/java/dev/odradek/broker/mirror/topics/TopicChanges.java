@@ -1,7 +1,5 @@
 package dev.odradek.broker.mirror.topics;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
@@ -45,20 +43,12 @@ final class TopicChanges {
     final Set<String> unseen = new TreeSet<>();
 
     private final Map<String, NewMirror> created = new TreeMap<>();
-    private final @Nullable RemoteCluster source;
+    private final RemoteCluster source;
     private final RemoteCluster target;
     private final @Nullable Short replicationFactor;
 
-    TopicChanges(RemoteCluster target) {
-        this(null, target, null);
-    }
-
-    /// @param source null to take replication factors from metadata alone
     /// @param replicationFactor of new mirrors; null to derive it from each source topic
-    TopicChanges(
-            @Nullable RemoteCluster source,
-            RemoteCluster target,
-            @Nullable Short replicationFactor) {
+    TopicChanges(RemoteCluster source, RemoteCluster target, @Nullable Short replicationFactor) {
         this.source = source;
         this.target = target;
         this.replicationFactor = replicationFactor;
@@ -113,9 +103,6 @@ final class TopicChanges {
     }
 
     private CompletableFuture<?> readFactors() {
-        if (source == null) {
-            return completedFuture(true);
-        }
         return ReplicationFactors.read(source, created.keySet())
                 .thenAccept(factors ->
                         created.replaceAll((name, mirror) -> mirror.withOriginalFactor(factors)));

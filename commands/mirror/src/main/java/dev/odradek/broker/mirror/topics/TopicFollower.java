@@ -47,6 +47,7 @@ public final class TopicFollower implements AutoCloseable {
     private final Clock clock;
     private final Selection selection;
     private final @Nullable RandomGenerator random;
+    private final @Nullable Short replicationFactor;
     private final RecordCopier copier;
     private final Map<String, CopiedTopic> copied = new TreeMap<>();
 
@@ -74,20 +75,23 @@ public final class TopicFollower implements AutoCloseable {
 
     /// @param random chooses the distance by which each new mirror shifts producer IDs; null to
     ///   create no mirrors
+    /// @param replicationFactor of new mirrors; null to derive it from each source topic
     public TopicFollower(
             RemoteCluster source,
             RemoteCluster target,
             Clock clock,
             Selection selection,
             long bytesPerSecond,
-            @Nullable RandomGenerator random) {
+            @Nullable RandomGenerator random,
+            @Nullable Short replicationFactor) {
         this.source = source;
         this.target = target;
         this.clock = clock;
         this.selection = selection;
         this.random = random;
+        this.replicationFactor = replicationFactor;
         this.copier = new RecordCopier(source, target, clock, bytesPerSecond, this::onHalt);
-        this.lastRound = new TopicChanges(target);
+        this.lastRound = new TopicChanges(source, target, replicationFactor);
     }
 
     public RecordCopier copier() {
@@ -184,7 +188,7 @@ public final class TopicFollower implements AutoCloseable {
     }
 
     private CompletableFuture<?> reconcile(Results<String, TopicConfigs> originals) {
-        var changes = new TopicChanges(target);
+        var changes = new TopicChanges(source, target, replicationFactor);
         var suspects = new TreeMap<String, TopicMirror>();
         var proposed = new TreeMap<String, Map<String, Optional<String>>>();
         RemoteMetadata view = source.view();

@@ -165,7 +165,9 @@ class LargeClusterTest {
                 .forEach(name -> target.create(name, 3).configs.put(TopicMirror.CONFIG, state));
         Selection all = Selection.ALL;
 
-        assertThat(new DescribeCommand(client(source), client(target), loop, output).run(all, all))
+        assertThat(
+                        new DescribeCommand(client(source), client(target), loop, output)
+                                .run(all, all, OffsetsReport.DEFAULT_AGE_MAX_MS))
                 .isTrue();
 
         assertThat(lines())

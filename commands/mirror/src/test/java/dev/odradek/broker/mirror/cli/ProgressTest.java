@@ -45,7 +45,8 @@ class ProgressTest {
                                 new TopicPartition("orders", 0),
                                 new CopyProgress(5, 5, -1, false, "denied", false, 0),
                                 new TopicPartition("orders", 1),
-                                new CopyProgress(5, 9, -1, true, null, true, 3)));
+                                new CopyProgress(5, 9, -1, true, null, true, 3)),
+                        Set.of());
         assertThat(print(progress, false))
                 .contains(
                         "records left: unknown (at least 4), time left: unknown, blocked partitions: 1, records skipped: 3");
@@ -73,6 +74,7 @@ class ProgressTest {
                 0,
                 Map.of(
                         new TopicPartition("orders", 0),
-                        new CopyProgress(position, sourceEnd, -1, true, null)));
+                        new CopyProgress(position, sourceEnd, -1, true, null)),
+                Set.of());
     }
 }

@@ -224,7 +224,7 @@ class StandbyCommandsTest {
 
     private boolean describe() {
         return new DescribeCommand(client(source, 1_000), client(target, 1_000), loop, text)
-                .run(Selection.ALL, Selection.ALL);
+                .run(Selection.ALL, Selection.ALL, OffsetsReport.DEFAULT_AGE_MAX_MS);
     }
 
     private void unblock(String topics) {

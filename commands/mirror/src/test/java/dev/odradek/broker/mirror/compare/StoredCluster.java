@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
-import dev.odradek.broker.mirror.cluster.VersionedStubs;
+import dev.odradek.broker.mirror.cluster.StubbedClusters;
 import dev.odradek.broker.mirror.compare.ListedGroups.Commit;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
@@ -115,7 +115,7 @@ final class StoredCluster {
     }
 
     RemoteCluster connect() {
-        return VersionedStubs.client(isSource, new PeerAddress(id, 0), loop, Channel::new);
+        return StubbedClusters.client(isSource, new PeerAddress(id, 0), loop, Channel::new);
     }
 
     private Message respond(Message request, int broker, short version) {

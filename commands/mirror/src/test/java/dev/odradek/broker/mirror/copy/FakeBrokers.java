@@ -2,8 +2,8 @@ package dev.odradek.broker.mirror.copy;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.mirror.cluster.CappedClusters;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.broker.mirror.cluster.StubbedClusters;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.peer.VersionCap;
@@ -95,7 +95,7 @@ final class FakeBrokers {
     }
 
     RemoteCluster client() {
-        return CappedClusters.client(
+        return StubbedClusters.client(
                 isSource,
                 new PeerAddress("broker", 1),
                 loop,

@@ -170,7 +170,8 @@ class MirrorCreatorTest {
                         loop,
                         Selection.ALL,
                         0,
-                        new SplittableRandom(1))) {
+                        new SplittableRandom(1),
+                        null)) {
             await(follower.follow());
             target.model.topic("orders").configs.put(MIN_ISR, "1");
             source.model.create("later", 0);
