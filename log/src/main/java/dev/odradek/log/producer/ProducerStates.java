@@ -222,9 +222,12 @@ public final class ProducerStates {
         boolean isForNextTransaction =
                 verification.epochBumps && batch.isMarker() && batch.epoch() == verification.epoch;
         if (!isForNextTransaction) {
-            // A replicated marker may belong to any earlier transaction.
+            // A marker that is replicated, or has a lower epoch, may belong to an earlier
+            // transaction.
             verification.guard.isEndedByMarker =
-                    batch.isMarker() && batch.origin() == AppendOrigin.COORDINATOR;
+                    batch.isMarker()
+                            && batch.origin() == AppendOrigin.COORDINATOR
+                            && batch.epoch() >= verification.epoch;
             verifications.remove(batch.producerId());
         }
     }

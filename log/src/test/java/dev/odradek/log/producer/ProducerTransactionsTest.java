@@ -55,16 +55,20 @@ final class ProducerTransactionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"COORDINATOR, INVALID_TXN_STATE", "REPLICATION, NOT_ENOUGH_REPLICAS"})
-    void onlyAMarkerOfTheCoordinatorMakesAVerifiedProducerAbort(
-            AppendOrigin origin, ErrorCode expected) {
-        VerificationGuard guard = verify(0, 0, false);
+    @CsvSource({
+        "COORDINATOR, 1, INVALID_TXN_STATE",
+        "COORDINATOR, 0, NOT_ENOUGH_REPLICAS",
+        "REPLICATION, 1, NOT_ENOUGH_REPLICAS"
+    })
+    void onlyTheMarkerOfItsTransactionMakesAVerifiedProducerAbort(
+            AppendOrigin origin, int markerEpoch, ErrorCode expected) {
+        VerificationGuard guard = verify(1, 0, false);
 
-        ByteBuf marker = batch().producer(1, 0, -1).marker(false, 0);
+        ByteBuf marker = batch().producer(1, markerEpoch, -1).marker(false, 0);
         var decision = states.check(marker, origin, VerificationGuard.NONE, 0);
         states.apply(((ProducerDecision.Accepted) decision).update());
 
-        assertThat(error(states, transactional(1, 0, 0), guard)).isEqualTo(expected);
+        assertThat(error(states, transactional(1, 1, 0), guard)).isEqualTo(expected);
     }
 
     @Test
