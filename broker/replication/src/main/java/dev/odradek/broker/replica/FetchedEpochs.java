@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// A partly replaced batch fails its CRC, unless only its offset and epoch were replaced. No
 /// follower can detect that, and an unclean election breaks the second condition. An Odradek sender
 /// prevents both: see [dev.odradek.log.segment.Segment#onZeroCopy].
+///
+/// No CRC covers the base offset either. A batch that skips offsets beyond the high watermark is
+/// therefore also fetched again, because compaction cannot have made that gap.
 @OwnedBy("the holder of the partition's write lock")
 final class FetchedEpochs {
     final int leaderEpoch;
@@ -58,7 +61,9 @@ final class FetchedEpochs {
     ///
     /// @param lastEpoch the epoch of the follower's last record, or -1
     /// @param highWatermark from the same response
-    ByteBuf acceptable(ByteBuf records, long endOffset, int lastEpoch, long highWatermark) {
+    /// @param isMirror whether uncommitted gaps are normal, because a copier writes them
+    ByteBuf acceptable(
+            ByteBuf records, long endOffset, int lastEpoch, long highWatermark, boolean isMirror) {
         var scanner = new BatchScanner().over(records);
         int sizeBytes = 0;
         int previous = lastEpoch;
@@ -66,9 +71,11 @@ final class FetchedEpochs {
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
             int epoch = batch.magic() == BatchLayout.MAGIC ? batch.partitionLeaderEpoch() : -1;
-            if (epoch >= 0
-                    && epoch != previous
-                    && !mayBegin(epoch, previous, nextOffset, highWatermark)) {
+            boolean hasDoubtfulEpoch =
+                    epoch != previous && !mayBegin(epoch, previous, nextOffset, highWatermark);
+            boolean hasDoubtfulOffset =
+                    !isMirror && batch.baseOffset() > Math.max(nextOffset, highWatermark);
+            if (epoch >= 0 && (hasDoubtfulEpoch || hasDoubtfulOffset)) {
                 var start = new EpochEntry(epoch, batch.baseOffset());
                 if (sizeBytes > 0 || !(start.equals(deferred) || start.equals(confirmed))) {
                     deferred = start;

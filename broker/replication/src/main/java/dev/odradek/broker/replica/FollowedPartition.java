@@ -281,7 +281,12 @@ final class FollowedPartition {
     private AppendOutcome appendTo(PartitionLog followed, PartitionData data, ByteBuf records) {
         long end = followed.logEndOffset();
         ByteBuf acceptable =
-                epochs.acceptable(records, end, epochBefore(followed, end), data.highWatermark());
+                epochs.acceptable(
+                        records,
+                        end,
+                        epochBefore(followed, end),
+                        data.highWatermark(),
+                        partition.mirror() != null);
         return acceptable.isReadable() ? followed.appendAsFollower(acceptable) : DEFERRED;
     }
 

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tries all short logs. A log is written as the epochs of its batches, which have one record each.
 class FetchedEpochsTest {
@@ -61,6 +63,22 @@ class FetchedEpochsTest {
                                 List.of(0, 1, 3, 3),
                                 0))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, 5, false, false", "9, 9, false, true", "9, 5, true, true", "5, 0, false, true"})
+    void batchAfterAnUncommittedGapIsFetchedTwice(
+            long baseOffset, long highWatermark, boolean isMirror, boolean isAcceptedAtOnce) {
+        var epochs = new FetchedEpochs(SENDER_EPOCH);
+        ByteBuf batch =
+                BATCH.copy()
+                        .setLong(BatchLayout.BASE_OFFSET_AT, baseOffset)
+                        .setInt(BatchLayout.LEADER_EPOCH_AT, SENDER_EPOCH);
+
+        assertThat(epochs.acceptable(batch, 5, SENDER_EPOCH, highWatermark, isMirror).isReadable())
+                .isEqualTo(isAcceptedAtOnce);
+        assertThat(epochs.acceptable(batch, 5, SENDER_EPOCH, highWatermark, isMirror))
+                .isEqualTo(batch);
     }
 
     /// A log that starts within the first batch rejects the response, and is restarted with it.
@@ -120,7 +138,8 @@ class FetchedEpochsTest {
                     .setInt(at + BatchLayout.LEADER_EPOCH_AT, log.get(offset));
         }
         ByteBuf accepted =
-                epochs.acceptable(records, end, end == 0 ? -1 : copy.getLast(), highWatermark);
+                epochs.acceptable(
+                        records, end, end == 0 ? -1 : copy.getLast(), highWatermark, false);
         copy.addAll(log.subList(end, end + accepted.readableBytes() / BATCH.readableBytes()));
         return copy.size() == log.size();
     }
