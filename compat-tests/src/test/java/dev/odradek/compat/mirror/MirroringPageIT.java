@@ -5,6 +5,7 @@ import static dev.odradek.compat.mirror.MirrorUser.APPLICATION_ACLS;
 import static dev.odradek.compat.mirror.MirrorUser.LOGIN;
 import static dev.odradek.compat.mirror.Operator.ACLS;
 import static dev.odradek.compat.mirror.Operator.CHECK;
+import static dev.odradek.compat.mirror.Operator.COMPARE;
 import static dev.odradek.compat.mirror.Operator.COPY;
 import static dev.odradek.compat.mirror.Operator.LOST;
 import static dev.odradek.compat.mirror.Operator.SWITCH;
@@ -41,7 +42,7 @@ class MirroringPageIT {
     @Test
     void coversEverySectionWithCommands() throws IOException {
         assertThat(Page.read("operating/mirroring.md").headings())
-                .containsExactly(CHECK, COPY, WATCH, ACLS, SWITCH, LOST);
+                .containsExactly(CHECK, ACLS, COPY, WATCH, COMPARE, SWITCH, LOST);
     }
 
     @Test
@@ -153,9 +154,11 @@ class MirroringPageIT {
             SourceCluster source, Cluster target, Operator operator, SourceLoad load)
             throws Exception {
         load.advance();
+        operator.follow(COMPARE);
         Contents original = load.finish();
 
         operator.switchClients();
+        operator.follow(COMPARE);
 
         load.assertSameBounds(target.bootstrap());
         source.kill();

@@ -18,6 +18,7 @@ final class Operator implements AutoCloseable {
     static final String COPY = "Copy";
     static final String WATCH = "Watch";
     static final String ACLS = "Copy the ACLs";
+    static final String COMPARE = "Compare";
     static final String SWITCH = "Switch the clients";
     static final String LOST = "If the source is lost";
 
