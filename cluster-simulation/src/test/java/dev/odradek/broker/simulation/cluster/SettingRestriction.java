@@ -132,6 +132,10 @@ record SettingRestriction(
                             500,
                             "a round trip with a flush must fit"),
                     atLeast(
+                            "initial\\.broker\\.registration\\.timeout\\.ms",
+                            30_000,
+                            "the first election must fit, or the nodes exit before it"),
+                    atLeast(
                             "controller\\.quorum\\.(fetch|request)\\.timeout\\.ms",
                             600,
                             "the leader holds an idle fetch for 500 ms"),
