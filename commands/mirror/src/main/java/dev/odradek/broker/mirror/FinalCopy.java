@@ -9,6 +9,7 @@ import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.StopWarning;
 import dev.odradek.broker.mirror.compare.ClusterComparison;
 import dev.odradek.broker.mirror.compare.ComparisonFinding;
+import dev.odradek.broker.mirror.compare.StopMarkers;
 import dev.odradek.broker.mirror.copy.CopyProgress;
 import dev.odradek.broker.mirror.groups.FinalOffsets;
 import dev.odradek.broker.mirror.groups.GroupRound;
@@ -132,11 +133,10 @@ final class FinalCopy {
     /// at the same offsets as the source, copies and compares the group offsets once more, and
     /// restarts their retention.
     ///
-    /// @return the final end offsets of the mirrors
+    /// @return the offsets at which the copied records end
     CompletableFuture<Map<TopicPartition, Long>> close(Map<String, TopicMirror> remaining) {
         remaining.forEach(this::requireIntact);
-        return new StopAttempt(target, remaining)
-                .close()
+        return closeAndReadEnds(remaining)
                 .thenCompose(ends ->
                         readSource()
                                 .thenCompose(round -> {
@@ -317,7 +317,7 @@ final class FinalCopy {
     /// offsets are compared instead.
     private CompletableFuture<?> requireCopied() {
         var closed = new TreeMap<>(mirrors);
-        closed.values().removeIf(mirror -> mirror.stage() != Stage.CLOSING);
+        closed.keySet().removeIf(name -> !wasClosing(name));
         var progress = topics.copier().progress();
         for (var end : last.ends().entrySet()) {
             CopyProgress copy = progress.get(end.getKey());
@@ -329,9 +329,28 @@ final class FinalCopy {
                         end.getKey() + " is not copied up to offset " + end.getValue() + cause);
             }
         }
-        return new StopAttempt(target, closed)
-                .close()
+        return closeAndReadEnds(closed)
                 .thenAccept(ends -> requireSameEnds(last, closed.keySet(), ends));
+    }
+
+    /// Returns the offsets at which the copied records end. An interrupted `stop` command may have
+    /// written abort markers after those.
+    private CompletableFuture<Map<TopicPartition, Long>> closeAndReadEnds(
+            Map<String, TopicMirror> closing) {
+        var sourceEnds = new TreeMap<>(last.ends());
+        sourceEnds.keySet().removeIf(partition -> !wasClosing(partition.topic()));
+        return new StopAttempt(target, closing)
+                .close()
+                .thenCompose(ends ->
+                        StopMarkers.exclude(
+                                target,
+                                clock,
+                                ends,
+                                each -> sourceEnds.getOrDefault(each, Long.MAX_VALUE)));
+    }
+
+    private boolean wasClosing(String name) {
+        return mirrors.get(name) instanceof TopicMirror mirror && mirror.stage() == Stage.CLOSING;
     }
 
     private static void requireSameEnds(

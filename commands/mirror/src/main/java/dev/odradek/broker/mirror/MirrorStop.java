@@ -10,6 +10,7 @@ import dev.odradek.broker.mirror.cluster.Retry;
 import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.StopWarning;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
+import dev.odradek.broker.mirror.compare.StopMarkers;
 import dev.odradek.broker.mirror.groups.GroupRound;
 import dev.odradek.broker.mirror.groups.OffsetWriter;
 import dev.odradek.broker.mirror.groups.OffsetsAge;
@@ -49,6 +50,8 @@ public final class MirrorStop {
 
     private static final String STILL_READ_ONLY =
             "Some mirrors are still read-only, so repeat the stop";
+    private static final String NO_STOP_POINTS =
+            "A later stop cannot copy the offsets of groups that read on in the source";
 
     private final RemoteCluster target;
     private final Clock clock;
@@ -95,7 +98,7 @@ public final class MirrorStop {
                 .thenRun(this::warnOfTopics)
                 .thenCompose(_ ->
                         CompletableFuture.allOf(
-                                recordStopPoints(),
+                                optionally(NO_STOP_POINTS, this::recordStopPoints),
                                 optionally(
                                         "The age of the group offsets is unknown",
                                         this::readOffsetsAges),
@@ -159,10 +162,19 @@ public final class MirrorStop {
                                         warnings.add(StopWarning.unmatched("group", each))));
     }
 
+    /// Records the stop points without the source. If a mirror was already closing, the abort
+    /// markers at its end may be those of an interrupted stop, so none of them counts as copied.
     private CompletableFuture<?> recordStopPoints() {
-        return optionally(
-                "A later stop cannot copy the offsets of groups that read on in the source",
-                () -> StopPoints.record(target, chosen, finalEnds));
+        return StopMarkers.exclude(
+                        target,
+                        clock,
+                        finalEnds,
+                        each ->
+                                requireNonNull(chosen.get(each.topic())).stage()
+                                                == TopicMirror.Stage.CLOSING
+                                        ? 0
+                                        : Long.MAX_VALUE)
+                .thenCompose(ends -> StopPoints.record(target, chosen, ends));
     }
 
     /// Copies what is missing, and stops the mirrors once they equal an idle source.
@@ -184,7 +196,9 @@ public final class MirrorStop {
                     warnOfExclusions(source.view());
                     warnings.addAll(copy.warnings());
                 })
-                .thenCompose(_ -> recordStopPoints())
+                .thenCompose(_ ->
+                        optionally(
+                                NO_STOP_POINTS, () -> StopPoints.record(target, chosen, finalEnds)))
                 .thenCompose(_ -> makeWritable())
                 .thenCompose(_ -> awaitWritable())
                 .thenCompose(_ ->

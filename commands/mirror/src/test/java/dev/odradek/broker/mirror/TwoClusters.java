@@ -96,7 +96,7 @@ class TwoClusters {
     }
 
     <T> T await(CompletableFuture<T> result) {
-        loop.runFor(20_000);
+        loop.runFor(30_000);
         assertThat(result).isDone();
         return result.join();
     }

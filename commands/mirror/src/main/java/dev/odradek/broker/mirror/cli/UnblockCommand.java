@@ -43,8 +43,13 @@ record UnblockCommand(BlockingCluster source, BlockingCluster target, Clock cloc
     private void printTopic(String topic, TopicMirror.Stage stage) {
         output.print(
                 "unblocked",
-                "Group offsets no longer wait for topic %s, which %s. Its own offsets are not copied meanwhile"
-                        .formatted(topic, Holdups.condition(stage)),
+                "Group offsets no longer wait for topic %s, which %s. %s"
+                        .formatted(
+                                topic,
+                                Holdups.condition(stage),
+                                stage == TopicMirror.Stage.CLOSING
+                                        ? "A stop copies its own offsets, and aborts its open transactions"
+                                        : "Its own offsets are not copied meanwhile"),
                 json -> json.field("topic", topic));
     }
 

@@ -27,10 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// copiers may run meanwhile: records are compared up to the ends that the logs had at the start.
 /// Use an instance once, on the clusters' event loop.
 public final class ClusterComparison {
-    /// A stop repeats the whole comparison if a retry may help, so nothing has to settle here.
-    private static final ComparisonOptions BEFORE_STOP =
-            new ComparisonOptions(true, 0, 10_000, 0, Integer.MAX_VALUE, null);
-
     private final RemoteCluster source;
     private final RemoteCluster target;
     private final ComparisonOptions options;
@@ -73,7 +69,11 @@ public final class ClusterComparison {
             RemoteCluster source, RemoteCluster target, Clock clock, Collection<String> topics) {
         var findings = new ArrayList<ComparisonFinding>();
         return new ClusterComparison(
-                        source, target, clock, BEFORE_STOP, each -> findings.add(forStop(each)))
+                        source,
+                        target,
+                        clock,
+                        ComparisonOptions.BEFORE_STOP,
+                        each -> findings.add(forStop(each)))
                 .run(topics, null)
                 .thenApply(_ -> new ComparisonResult(List.copyOf(findings)));
     }
@@ -122,7 +122,8 @@ public final class ClusterComparison {
     }
 
     private CompletableFuture<Map<String, ComparedTopic>> survey(Collection<String> names) {
-        return new TopicSurvey(source, target, names, options.replicationFactor()).run();
+        return new TopicSurvey(source, target, names, options.replicationFactor())
+                .run(targetBatches);
     }
 
     private CompletableFuture<?> compare(

@@ -17,4 +17,8 @@ public record ComparisonOptions(
         long timeoutMs,
         long settleMs,
         int keysMax,
-        @Nullable Short replicationFactor) {}
+        @Nullable Short replicationFactor) {
+    /// A stop repeats the whole comparison if a retry may help, so no difference is examined again.
+    static final ComparisonOptions BEFORE_STOP =
+            new ComparisonOptions(true, 0, 10_000, 0, Integer.MAX_VALUE, null);
+}

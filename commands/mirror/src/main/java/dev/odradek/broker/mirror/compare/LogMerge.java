@@ -121,6 +121,13 @@ final class LogMerge {
         if (inTarget && target.marker() instanceof EndTxnMarker marker) {
             outcomes.onTargetMarker(target.producer(), marker.committed());
         }
+        if (inSource
+                && inTarget
+                && source.marker() instanceof EndTxnMarker original
+                && target.marker() instanceof EndTxnMarker copy
+                && original.committed() != copy.committed()) {
+            outcomes.onOppositeMarkers(offset);
+        }
         hasRecords |= isSourceRecord;
         if (isSourceRecord && isTargetRecord) {
             if (RecordEquality.areEqual(source, target)) {

@@ -17,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the log starts, log ends and last stable offsets of partitions.
@@ -61,13 +62,20 @@ final class OffsetComparison {
                     value(LogOffset.END, partition));
         }
 
+        Map<TopicPartition, Long> values(LogOffset offset) {
+            return requireNonNull(offsets.get(offset)).values();
+        }
+
         private long value(LogOffset offset, TopicPartition partition) {
-            return requireNonNull(requireNonNull(offsets.get(offset)).values().get(partition));
+            return requireNonNull(values(offset).get(partition));
         }
     }
 
     private final Reading source;
     private final Reading target;
+
+    /// The target's log ends, without the abort markers of an interrupted stop.
+    private Map<TopicPartition, Long> copiedEnds = Map.of();
 
     OffsetComparison(RemoteCluster source, RemoteCluster target) {
         this.source = new Reading(source);
@@ -81,6 +89,20 @@ final class OffsetComparison {
                 .thenCompose(_ ->
                         source.read(
                                 partitions, LogOffset.LAST_STABLE, LogOffset.END, LogOffset.START));
+    }
+
+    /// Reads what the closing mirrors have after the source's ends. Call it after [#read].
+    CompletableFuture<?> findStopMarkers(
+            BatchFetcher batches, Predicate<TopicPartition> isClosing) {
+        Map<TopicPartition, Long> sourceEnds = source.values(LogOffset.END);
+        return StopMarkers.exclude(
+                        batches,
+                        target.values(LogOffset.END),
+                        each ->
+                                isClosing.test(each)
+                                        ? sourceEnds.getOrDefault(each, Long.MAX_VALUE)
+                                        : Long.MAX_VALUE)
+                .thenAccept(ends -> copiedEnds = ends);
     }
 
     /// Adds the findings and the ranges to compare to a topic whose partitions were read.
@@ -97,6 +119,16 @@ final class OffsetComparison {
             if (to.end < from.end && topic.state == TargetState.FOLLOWING) {
                 lagging++;
                 lagOffsets += Math.max(0, from.end - Math.max(to.end, from.start));
+            } else if (to.end > from.end
+                    && copiedEnds.getOrDefault(partition, to.end) == from.end) {
+                String detail =
+                        "has transactions that are open on the source, and that an interrupted stop has aborted on the target";
+                topic.findings.add(
+                        between(
+                                Subject.of(partition)
+                                        .finding(Verdict.NOTE, Kind.TRANSACTIONS, detail),
+                                from.end,
+                                to.end));
             } else {
                 compareEnds(topic, Subject.of(partition), from, to);
             }

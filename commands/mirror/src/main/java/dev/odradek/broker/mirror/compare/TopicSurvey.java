@@ -50,11 +50,12 @@ final class TopicSurvey {
         names.forEach(name -> topics.put(name, new ComparedTopic(name)));
     }
 
-    CompletableFuture<Map<String, ComparedTopic>> run() {
+    CompletableFuture<Map<String, ComparedTopic>> run(BatchFetcher targetBatches) {
         var offsets = new OffsetComparison(source, target);
         return read(target)
                 .thenCompose(to -> read(source).thenAccept(from -> compare(from, to)))
                 .thenCompose(_ -> offsets.read(partitions()))
+                .thenCompose(_ -> offsets.findStopMarkers(targetBatches, this::isClosing))
                 .thenApply(_ -> {
                     comparable.forEach((name, configs) -> {
                         ComparedTopic topic = requireNonNull(topics.get(name));
@@ -67,6 +68,12 @@ final class TopicSurvey {
 
     private List<TopicPartition> partitions() {
         return topics.values().stream().flatMap(topic -> topic.partitions.stream()).toList();
+    }
+
+    private boolean isClosing(TopicPartition partition) {
+        return comparable.get(partition.topic()) instanceof ConfigComparison configs
+                && configs.target().mirror() instanceof TopicMirror mirror
+                && mirror.stage() == TopicMirror.Stage.CLOSING;
     }
 
     private CompletableFuture<Snapshot> read(RemoteCluster cluster) {

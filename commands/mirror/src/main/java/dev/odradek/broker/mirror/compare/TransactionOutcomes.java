@@ -35,6 +35,7 @@ final class TransactionOutcomes {
 
     private final Map<States, Span> open = new LinkedHashMap<>();
     private final OffsetRanges differing = new OffsetRanges();
+    private final OffsetRanges oppositeMarkers = new OffsetRanges();
 
     /// Adds records from `first` to `last` of the batches at which the cursors are.
     void onRecords(FetchCursor source, FetchCursor target, long first, long last, int records) {
@@ -51,6 +52,11 @@ final class TransactionOutcomes {
     void onTargetMarker(long producer, boolean isCommit) {
         long outcome = isCommit ? COMMITTED : ABORTED;
         update(each -> each.target == producer ? new States(each.source, outcome) : each);
+    }
+
+    /// Adds an offset at which one cluster commits a transaction and the other aborts one.
+    void onOppositeMarkers(long offset) {
+        oppositeMarkers.add(offset, offset, 1);
     }
 
     private void update(UnaryOperator<States> change) {
@@ -73,6 +79,9 @@ final class TransactionOutcomes {
     /// Returns the records whose outcomes differ, including those whose transaction has ended in
     /// only one cluster. A writable target is an exception: its own abort markers need not be at
     /// the offsets of the source's, and neither cluster shows the records to a consumer.
+    ///
+    /// If no record differs, returns a mirror's opposite markers, because their records may precede
+    /// the compared range.
     OffsetRanges finish(TargetState state) {
         open.forEach((states, span) -> {
             long ended = Math.min(states.source, states.target);
@@ -81,6 +90,6 @@ final class TransactionOutcomes {
             }
         });
         open.clear();
-        return differing;
+        return differing.isEmpty() && state != TargetState.WRITABLE ? oppositeMarkers : differing;
     }
 }

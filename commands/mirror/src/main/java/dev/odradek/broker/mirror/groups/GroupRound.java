@@ -54,10 +54,13 @@ public record GroupRound(
         return kept;
     }
 
-    /// Returns this snapshot without the ends that [Waivers#requireOtherwiseStable] checks.
+    /// Returns this snapshot without the ends of the partitions that have waived transactions.
     public GroupRound except(Waivers waivers) {
         var kept = new TreeMap<>(ends);
-        kept.keySet().removeAll(waivers.transactions().keySet());
+        kept.keySet()
+                .removeIf(each ->
+                        waivers.transactions().containsKey(each)
+                                || waivers.coversAllTransactions(each));
         return new GroupRound(offsets, shareGroups, kept);
     }
 

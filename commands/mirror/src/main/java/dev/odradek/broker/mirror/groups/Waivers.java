@@ -119,11 +119,18 @@ public record Waivers(Map<String, Stage> topics, Map<TopicPartition, Long> trans
         return open.firstOffset() <= transactions.getOrDefault(open.partition(), -1L);
     }
 
+    /// Whether the partition's mirror was waived while it was closing. It then receives no marker
+    /// from the source, and an interrupted stop may have aborted its transactions already.
+    boolean coversAllTransactions(TopicPartition partition) {
+        return covers(partition.topic(), Stage.CLOSING);
+    }
+
     /// Fails unless the target's partitions with waived transactions would be stable up to the ends
     /// of `round` if those transactions had ended.
     public CompletableFuture<?> requireOtherwiseStable(GroupRound round, RemoteCluster target) {
         var wanted = new TreeMap<>(round.ends());
         wanted.keySet().retainAll(transactions.keySet());
+        wanted.keySet().removeIf(this::coversAllTransactions);
         return LogOffset.END
                 .read(target, wanted.keySet())
                 .thenCompose(read -> {

@@ -90,6 +90,8 @@ import dev.odradek.wire.message.ProduceResponse;
 import dev.odradek.wire.message.ProduceResponse.PartitionProduceResponse;
 import dev.odradek.wire.message.ProduceResponse.TopicProduceResponse;
 import dev.odradek.wire.message.WriteTxnMarkersRequest;
+import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -138,6 +140,9 @@ public final class ModelCluster {
         /// The first offset of a second open transaction, which began later, or -1.
         public long alsoOpenFrom = -1;
 
+        /// The transaction markers by offset: true for a commit.
+        public final Map<Long, Boolean> markers = new TreeMap<>();
+
         /// The error of every fetch and every write.
         public ErrorCode error = ErrorCode.NONE;
 
@@ -147,6 +152,12 @@ public final class ModelCluster {
         public boolean isOffline;
         public boolean isForbidden;
         public boolean isUnknownToOneBroker;
+
+        /// Ends the open transaction with a marker.
+        public void endTransaction(boolean isCommit) {
+            openFrom = -1;
+            markers.put(end++, isCommit);
+        }
 
         public @Nullable TopicMirror mirror() {
             return TopicMirror.parse(configs.get(TopicMirror.CONFIG));
@@ -282,7 +293,9 @@ public final class ModelCluster {
             case DescribeProducersRequest r ->
                     new DescribeProducersResponse().topics(map(r.topics(), this::producers));
             case WriteTxnMarkersRequest r -> {
-                r.markers().forEach(each -> topic(each.topics().getFirst().name()).openFrom = -1);
+                r.markers()
+                        .forEach(each ->
+                                topic(each.topics().getFirst().name()).endTransaction(false));
                 yield Apis.WRITE_TXN_MARKERS.errorReply(r, (short) 1, ErrorCode.NONE);
             }
             case ListGroupsRequest _ ->
@@ -511,7 +524,12 @@ public final class ModelCluster {
         ByteBuf bytes = Unpooled.buffer();
         try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
             batch.baseOffset(offset).leaderEpoch(-1);
-            batch.append(1_000, null, new byte[offset == topic.differentOffset ? 2 : 1]);
+            if (topic.markers.get(offset) instanceof Boolean isCommit) {
+                batch.transactional(true).producer(1, (short) 0, -1);
+                ControlRecords.append(batch, 1_000, new EndTxnMarker(isCommit, 0));
+            } else {
+                batch.append(1_000, null, new byte[offset == topic.differentOffset ? 2 : 1]);
+            }
             batch.finish();
         }
         return bytes;
