@@ -9,6 +9,7 @@ import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.StopWarning;
 import dev.odradek.broker.mirror.compare.ClusterComparison;
 import dev.odradek.broker.mirror.compare.ComparisonFinding;
+import dev.odradek.broker.mirror.compare.ComparisonResult;
 import dev.odradek.broker.mirror.compare.StopMarkers;
 import dev.odradek.broker.mirror.copy.CopyProgress;
 import dev.odradek.broker.mirror.groups.FinalOffsets;
@@ -22,7 +23,6 @@ import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +39,7 @@ final class FinalCopy {
     private static final long QUIET_MS = 3_000;
 
     private static final String WAYS_OUT =
-            ". Accept the mirror as it is with 'stop --now', or delete it and copy it again";
+            "accept the mirror as it is with 'stop --now' for that topic, or delete it and copy it again";
 
     private final RemoteCluster source;
     private final RemoteCluster target;
@@ -78,7 +78,9 @@ final class FinalCopy {
                     mirrors = new TreeMap<>(topics.mirrors());
                     requireMatched();
                     mirrors.forEach(this::requireIntact);
-                    requireNone(topics.obstacles());
+                    if (!topics.obstacles().isEmpty()) {
+                        throw new MirrorException(topics.obstacles().getFirst());
+                    }
                     return readSource();
                 })
                 .thenAccept(this::requireQuiet)
@@ -87,30 +89,42 @@ final class FinalCopy {
                 .thenCompose(_ -> requireCopied())
                 .thenCompose(_ -> last.except(waivers).requireStable(target))
                 .thenCompose(_ -> waivers.requireOtherwiseStable(last, target))
-                .thenCompose(_ -> compareTopics())
-                .thenCompose(_ -> copyAndCompareGroups())
+                .thenCompose(_ -> requireSkippedNotShorter())
+                // Offsets come first, so that retries for a group do not read records each time.
+                .thenCompose(_ -> copyOffsets())
+                .thenCompose(
+                        _ -> ClusterComparison.beforeStop(source, target, clock, mirrors.keySet()))
+                .thenAccept(this::requireEqual)
+                .thenCompose(_ -> compareGroups())
+                // A producer may have started during the comparisons, and closing is final.
+                .thenCompose(_ -> requireStillQuiet())
                 .thenApply(_ -> mirrors);
     }
 
-    /// Compares the topics of the idle clusters. This is the last moment at which a difference can
-    /// fail the stop and leave the mirrors copying. One that is acceptable belongs in [#warnings].
-    private CompletableFuture<?> compareTopics() {
-        return requireSkippedNotShorter()
-                .thenCompose(
-                        _ -> ClusterComparison.beforeStop(source, target, clock, mirrors.keySet()))
-                .thenAccept(result -> {
-                    result.requireEqual();
-                    notes = result.notes();
-                });
+    private void requireEqual(ComparisonResult result) {
+        try {
+            result.requireEqual();
+        } catch (MirrorException e) {
+            throw withAdvice(e, ". If that cannot be corrected, " + WAYS_OUT);
+        }
+        notes = result.notes();
     }
 
-    private CompletableFuture<?> copyAndCompareGroups() {
-        return OffsetWriter.copy(target, last)
-                .thenAccept(OffsetWriter.Outcome::requireComplete)
-                .thenCompose(_ ->
-                        offsets.settle(
-                                mirrors.keySet(),
-                                () -> readSource().thenAccept(this::requireQuiet)));
+    private static MirrorException withAdvice(MirrorException failure, String advice) {
+        return new MirrorException(
+                failure.getMessage() + advice, !MirrorException.isRetriable(failure));
+    }
+
+    private CompletableFuture<?> copyOffsets() {
+        return OffsetWriter.copy(target, last).thenAccept(OffsetWriter.Outcome::requireComplete);
+    }
+
+    private CompletableFuture<?> compareGroups() {
+        return offsets.settle(mirrors.keySet(), this::requireStillQuiet);
+    }
+
+    private CompletableFuture<?> requireStillQuiet() {
+        return readSource().thenAccept(this::requireQuiet);
     }
 
     /// A failure keeps the known waivers. If it hides one, the stop waits and tries again.
@@ -142,8 +156,9 @@ final class FinalCopy {
                                 .thenCompose(round -> {
                                     requireSameEnds(round, remaining.keySet(), ends);
                                     last = round;
-                                    return copyAndCompareGroups();
+                                    return copyOffsets();
                                 })
+                                .thenCompose(_ -> compareGroups())
                                 .thenCompose(_ -> offsets.renew())
                                 .thenApply(_ -> ends));
     }
@@ -177,6 +192,13 @@ final class FinalCopy {
             String text = Mirror.SKIPPED + ". Its records were not verified";
             warnings.add(StopWarning.topic(name, List.of(), text));
         }
+        for (String name : topics.expected()) {
+            if (!mirrors.containsKey(name)) {
+                String text =
+                        "was created on the source during the stop, so it was neither compared nor stopped";
+                warnings.add(StopWarning.topic(name, List.of(), text));
+            }
+        }
         notes.forEach(note -> warnings.add(warningOf(note)));
         warnings.addAll(offsets.warnings());
         return warnings;
@@ -196,44 +218,40 @@ final class FinalCopy {
     /// there than on the source. An earlier `stop` command may have made it writable, and then
     /// failed or missed [#requireUnchanged].
     private CompletableFuture<?> requireSkippedNotShorter() {
-        return ahead(LogOffset.END, topics.skipped(), source, target)
-                .thenAccept(longer -> {
-                    if (!longer.isEmpty()) {
-                        throw new MirrorException(
-                                "%s is already writable, but lacks records that the source has. Copy them yourself, or exclude the topic with --exclude-topics"
-                                        .formatted(longer.getFirst()),
-                                true);
-                    }
-                });
+        return readSkippedEnds(source)
+                .thenCompose(originals ->
+                        readSkippedEnds(target)
+                                .thenAccept(copies -> requireNotShorter(copies, originals)));
     }
 
-    /// Returns the partitions whose `offset` is higher in cluster `first` than in `second`, which
-    /// is queried afterward.
-    private static CompletableFuture<List<TopicPartition>> ahead(
-            LogOffset offset, Collection<String> names, RemoteCluster first, RemoteCluster second) {
-        return read(offset, names, first)
-                .thenCompose(high ->
-                        read(offset, names, second)
-                                .thenApply(low ->
-                                        high.entrySet().stream()
-                                                .filter(each ->
-                                                        each.getValue()
-                                                                > low.getOrDefault(
-                                                                        each.getKey(), 0L))
-                                                .map(Map.Entry::getKey)
-                                                .toList()));
-    }
-
-    private static CompletableFuture<Map<TopicPartition, Long>> read(
-            LogOffset offset, Collection<String> names, RemoteCluster cluster) {
-        return offset.read(cluster, cluster.view().partitions(names))
+    private CompletableFuture<Map<TopicPartition, Long>> readSkippedEnds(RemoteCluster cluster) {
+        return LogOffset.END
+                .read(cluster, cluster.view().partitions(topics.skipped()))
                 .thenApply(read -> read.orThrow("read the " + cluster + "'s offsets of"));
+    }
+
+    private static void requireNotShorter(
+            Map<TopicPartition, Long> copies, Map<TopicPartition, Long> originals) {
+        originals.forEach((partition, end) -> {
+            if (copies.getOrDefault(partition, 0L) < end) {
+                throw new MirrorException(
+                        partition
+                                + " is already writable, but lacks records that the source has. Copy them yourself, or exclude the topic with --exclude-topics",
+                        true);
+            }
+        });
     }
 
     private void requireIntact(String name, TopicMirror mirror) {
         if (!mirror.haltReason().isEmpty()) {
             throw new MirrorException(
-                    "Mirror " + name + " has halted: " + mirror.haltReason() + WAYS_OUT, true);
+                    "Mirror "
+                            + name
+                            + " has halted: "
+                            + mirror.haltReason()
+                            + ". Either "
+                            + WAYS_OUT,
+                    true);
         }
         if (!mirror.sourceClusterId().equals(source.view().clusterId())) {
             throw new MirrorException(
@@ -260,9 +278,7 @@ final class FinalCopy {
         try {
             return groups.orThrow("read the source's offsets of group");
         } catch (MirrorException e) {
-            throw new MirrorException(
-                    e.getMessage() + ". Correct that, or exclude the group with --exclude-groups",
-                    !MirrorException.isRetriable(e));
+            throw withAdvice(e, ". Correct that, or exclude the group with --exclude-groups");
         }
     }
 
@@ -361,17 +377,11 @@ final class FinalCopy {
                 // The failure is permanent only if the source is longer than the copy. A lower end
                 // on the source may be the stale high watermark of a new leader.
                 throw new MirrorException(
-                        "%s was closed at offset %s, but ends at %s on the source"
+                        "%s was closed at offset %s, but ends at %s on the source. Either "
                                         .formatted(end.getKey(), copied, end.getValue())
                                 + WAYS_OUT,
                         copied < end.getValue());
             }
-        }
-    }
-
-    private static void requireNone(List<String> problems) {
-        if (!problems.isEmpty()) {
-            throw new MirrorException(problems.getFirst());
         }
     }
 }

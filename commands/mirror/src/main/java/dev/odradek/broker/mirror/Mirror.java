@@ -45,14 +45,13 @@ public final class Mirror implements AutoCloseable {
     static final String SKIPPED =
             "is skipped: on the target it was stopped earlier, or never was a mirror";
 
-    /// @param groups null to copy no offsets
     /// @param bytesPerSecond 0 for no limit
     /// @param replicationFactor of new mirrors; null to derive it from each source topic
     /// @param intervalMs the pause between two rounds of copying topic metadata, and between two
     ///   rounds of copying group offsets
     public record Options(
             Selection topics,
-            @Nullable Selection groups,
+            Selection groups,
             long bytesPerSecond,
             @Nullable Short replicationFactor,
             long intervalMs) {}
@@ -60,7 +59,7 @@ public final class Mirror implements AutoCloseable {
     private final TaskQueue loop;
     private final long intervalMs;
     private final TopicFollower topics;
-    private final @Nullable GroupFollower groups;
+    private final GroupFollower groups;
 
     /// For topics and for group offsets: each problem that prevents copying, and the number of
     /// consecutive attempts in which it has occurred.
@@ -85,10 +84,7 @@ public final class Mirror implements AutoCloseable {
                         options.bytesPerSecond(),
                         random,
                         options.replicationFactor());
-        this.groups =
-                options.groups() == null
-                        ? null
-                        : new GroupFollower(source, target, clock, options.groups(), topics);
+        this.groups = new GroupFollower(source, target, clock, options.groups(), topics);
     }
 
     public void start() {
@@ -96,9 +92,7 @@ public final class Mirror implements AutoCloseable {
                 "Topics",
                 () -> topics.follow().thenApply(_ -> topicObstacles()),
                 this::topicPauseMs);
-        if (groups != null) {
-            repeat("Group offsets", groups::follow, this::groupPauseMs);
-        }
+        repeat("Group offsets", groups::follow, this::groupPauseMs);
     }
 
     public RecordCopier copier() {
@@ -109,11 +103,9 @@ public final class Mirror implements AutoCloseable {
         return topics.mirrors();
     }
 
-    /// Returns the age of the copied group offsets, or -1 if this mirror copies none.
-    ///
-    /// @see GroupFollower#ageMs
+    /// See [GroupFollower#ageMs].
     public long offsetsAgeMs() {
-        return groups == null ? -1 : groups.ageMs();
+        return groups.ageMs();
     }
 
     /// Returns the problems of the latest attempts to copy topics and group offsets.

@@ -157,7 +157,7 @@ public final class MirrorStop {
                             });
                 })
                 .thenRun(() ->
-                        RemoteGroups.unmatched(groups, reader.protocolTypes().keySet())
+                        RemoteGroups.unmatched(groups, reader.listed())
                                 .forEach(each ->
                                         warnings.add(StopWarning.unmatched("group", each))));
     }
@@ -192,10 +192,6 @@ public final class MirrorStop {
                                         remaining()
                                                 .thenCompose(copy::close)
                                                 .thenAccept(finalEnds::putAll)))
-                .thenRun(() -> {
-                    warnOfExclusions(source.view());
-                    warnings.addAll(copy.warnings());
-                })
                 .thenCompose(_ ->
                         optionally(
                                 NO_STOP_POINTS, () -> StopPoints.record(target, chosen, finalEnds)))
@@ -205,7 +201,11 @@ public final class MirrorStop {
                         step(
                                 "The topics are writable, but may be incomplete",
                                 copy::requireUnchanged))
-                .thenApply(_ -> result());
+                .thenApply(_ -> {
+                    warnOfExclusions(source.view());
+                    warnings.addAll(copy.warnings());
+                    return result();
+                });
     }
 
     private void choose(Map<String, TopicMirror> mirrors) {

@@ -9,8 +9,10 @@ import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.message.DescribeProducersRequest;
+import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.ListGroupsRequest;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.WriteTxnMarkersRequest;
 import java.util.List;
@@ -115,6 +117,56 @@ class MirrorStopTest extends TwoClusters {
         run();
         target.topic("orders").differentOffset = 3;
         assertFails("No mirror was stopped. Partition orders-0", Stage.COPYING);
+        assertFails("'stop --now' for that topic, or delete it and copy it again", Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopKeepsCopyingIfAProducerStartsDuringItsComparison() {
+        orders.start = 2;
+        run().close();
+        target.accepts =
+                request -> {
+                    if (request instanceof FetchRequest) {
+                        source.accepts =
+                                each -> !(each instanceof ListGroupsRequest) || ++orders.end > 0;
+                    }
+                    return true;
+                };
+
+        assertFails("orders-0 has moved", Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopReadsNoRecordsWhileAGroupHoldsItUp() {
+        orders.start = 2;
+        source.group("g").put("orders", consumed(4));
+        run().close();
+        target.group("g").put("orders", consumed(9));
+        target.accepts =
+                request ->
+                        !(request instanceof FetchRequest fetch)
+                                || fetch.topics().getFirst().partitions().getFirst().fetchOffset()
+                                        > 2;
+
+        assertFails("ahead on the target", Stage.COPYING);
+    }
+
+    @Test
+    void aPlannedStopNamesATopicThatWasCreatedMeanwhile() {
+        run().close();
+        source.accepts =
+                _ -> {
+                    if (target.topic("orders").mirror() == null
+                            && !source.topics.containsKey("bills")) {
+                        source.create("bills", 1);
+                    }
+                    return true;
+                };
+
+        assertThat(messages(stopAsPlanned()))
+                .singleElement()
+                .asString()
+                .startsWith("Topic bills was created on the source during the stop");
     }
 
     @Test

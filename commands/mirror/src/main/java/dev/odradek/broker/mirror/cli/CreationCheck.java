@@ -92,9 +92,7 @@ final class CreationCheck {
                 .results()
                 .errors()
                 .forEach((topic, error) -> {
-                    // An existing topic is no error, because a second copier may have just created
-                    // the
-                    // mirror.
+                    // Another copier may have just created the mirror.
                     if (error.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
                         findings.errors()
                                 .add("The target cannot create the mirror ", topic, ": " + error);

@@ -57,7 +57,7 @@ final class DescribeCommand {
         }
         topics.unmatched(to.topics().keySet())
                 .forEach(each -> output.warning(StopWarning.unmatched("topic", each).message()));
-        var blocked = new BlockedPartitions(source, target, obstacles);
+        var blocked = new BlockageReport(source, target, obstacles);
         var offsets = new OffsetsReport(source, target, clock, obstacles, output);
         blocked.checkLeaders(mirrors.keySet());
         offsets.readAges();

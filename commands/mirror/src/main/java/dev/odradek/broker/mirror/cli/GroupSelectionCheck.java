@@ -5,10 +5,8 @@ import dev.odradek.broker.mirror.groups.RemoteGroups;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.HeartbeatRequest;
-import dev.odradek.wire.message.ListGroupsRequest;
 import java.util.ArrayList;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// Checks that the selected groups can be copied, and names the groups that are left behind. A
@@ -23,7 +21,8 @@ record GroupSelectionCheck(
     /// Returns the number of groups that will be copied.
     int run(Set<String> topics) {
         var candidates = new Selection(Selection.ALL.included(), selection.excluded());
-        var groups = source.call(remote -> new RemoteGroups(remote).read(candidates));
+        var reader = new RemoteGroups(source.remote());
+        var groups = source.call(_ -> reader.read(candidates));
         groups.errors()
                 .forEach((group, error) ->
                         findings.warnings()
@@ -45,35 +44,22 @@ record GroupSelectionCheck(
                                         " has offsets in the selected topics, but is not copied. Add it to --groups, or to --exclude-groups if it is not needed");
                     }
                 });
-        checkListing();
+        checkListing(reader);
         target.callForEach(copied, HEARTBEATS_IN_FLIGHT, this::checkPermission);
         return copied.size();
     }
 
     /// Reports the share groups, and the items of `--groups` that match no group of any type.
-    private void checkListing() {
-        var types = new TreeMap<String, String>();
-        for (var broker :
-                source.sendToAll(Apis.LIST_GROUPS, new ListGroupsRequest()).values().values()) {
-            broker.groups().forEach(group -> types.put(group.groupId(), group.protocolType()));
+    private void checkListing(RemoteGroups reader) {
+        for (String group : reader.shareGroups()) {
+            findings.warnings().add("Share group ", group, OffsetsReport.SHARE_GROUP_NOT_COPIED);
         }
-        types.forEach((group, type) -> {
-            if (type.equals("share") && !selection.excludes(group)) {
-                findings.warnings()
-                        .add(
-                                "Share group ",
-                                group,
-                                " is not copied while the mirror runs. If it reads the selected topics, check its start offsets in the target with kafka-share-groups.sh before its members start there");
-            }
-        });
-        for (String item : selection.unmatched(types.keySet())) {
-            if (!item.equals(Selection.ALL.toString())) {
-                findings.warnings()
-                        .add(
-                                "No group of the source matches ",
-                                item,
-                                " in --groups, or the user may not describe it");
-            }
+        for (String item : RemoteGroups.unmatched(selection, reader.listed())) {
+            findings.warnings()
+                    .add(
+                            "No group of the source matches ",
+                            item,
+                            " in --groups, or the user may not describe it");
         }
     }
 

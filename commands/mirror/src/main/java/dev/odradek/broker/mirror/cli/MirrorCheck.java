@@ -159,7 +159,7 @@ final class MirrorCheck {
                         .add(
                                 "Topic ",
                                 topic,
-                                " already exists in the target. Delete it there, or exclude it from --topics");
+                                " already exists in the target. Delete it there, or exclude it with --exclude-topics");
             }
         });
         return taken.keySet();

@@ -31,6 +31,10 @@ final class OffsetsReport {
     /// offsets.
     static final long DEFAULT_AGE_MAX_MS = 120_000;
 
+    /// Completes "Share group NAME".
+    static final String SHARE_GROUP_NOT_COPIED =
+            " is not copied while the mirror runs. A planned stop copies its start offsets, if --groups selects it";
+
     /// The time that a copier needs for its first offsets, after it has created a small mirror.
     private static final long FIRST_COPY_MS = 30_000;
 
@@ -91,7 +95,12 @@ final class OffsetsReport {
         }
         if (!groupsBehind.isEmpty()) {
             String reason = " is behind in the target, and waits for " + slowest(sourceEnds);
-            explainHoldups(mirrors);
+            try {
+                explainHoldups(mirrors);
+            } catch (CompletionException e) {
+                // Listing transactions needs the permission READ, which a monitoring user may lack.
+                obstacles.add(MirrorException.reason(e));
+            }
             if (!stale.isEmpty()) {
                 explainUnmirrored(topics);
             }
@@ -111,10 +120,10 @@ final class OffsetsReport {
         var copies = read(target, new RemoteGroups(target.remote()), groups).values();
         var reader = new RemoteGroups(source.remote());
         var originals = read(source, reader, groups);
-        RemoteGroups.unmatched(groups, reader.protocolTypes().keySet())
+        RemoteGroups.unmatched(groups, reader.listed())
                 .forEach(each -> output.warning(StopWarning.unmatched("group", each).message()));
         for (String group : reader.shareGroups()) {
-            obstacles.add("Share group ", group, " is copied only by a planned stop");
+            obstacles.add("Share group ", group, SHARE_GROUP_NOT_COPIED);
         }
         if (!originals.errors().isEmpty()) {
             // An unreadable group can be behind in any topic.

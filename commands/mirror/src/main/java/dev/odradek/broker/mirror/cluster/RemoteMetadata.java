@@ -26,12 +26,7 @@ public record RemoteMetadata(
     /// @param leaders by partition index
     /// @param replicas by partition index
     public record Topic(
-            Uuid id, boolean isInternal, List<Leader> leaders, List<Replicas> replicas) {
-        /// A topic whose replicas are unknown.
-        public Topic(Uuid id, boolean isInternal, List<Leader> leaders) {
-            this(id, isInternal, leaders, List.of());
-        }
-    }
+            Uuid id, boolean isInternal, List<Leader> leaders, List<Replicas> replicas) {}
 
     /// The number of replicas of a partition, and of those in its ISR.
     public record Replicas(int assigned, int inSync) {}

@@ -11,6 +11,7 @@ import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Kind;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Subject;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Verdict;
+import dev.odradek.broker.mirror.groups.RemoteGroups;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -166,10 +167,7 @@ public final class ClusterComparison {
     }
 
     private void reportUnmatched(Selection groups, Set<String> listed) {
-        var items = new ArrayList<>(groups.unmatched(listed));
-        // A cluster may well have no groups.
-        items.removeIf(Selection.ALL.toString()::equals);
-        for (String item : items) {
+        for (String item : RemoteGroups.unmatched(groups, listed)) {
             onFinding.accept(
                     Subject.group(item)
                             .finding(

@@ -3,13 +3,13 @@ package dev.odradek.broker.mirror.compare;
 import static dev.odradek.broker.mirror.compare.ComparisonFinding.counted;
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.broker.mirror.cluster.Futures;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Kind;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Subject;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Verdict;
-import dev.odradek.broker.mirror.compare.ListedGroups.Commit;
+import dev.odradek.broker.mirror.groups.Committed;
+import dev.odradek.broker.mirror.groups.RemoteGroups;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
@@ -23,15 +23,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the committed offsets of groups in both directions. It always reads the target first,
-/// so that a running copier cannot take a group there past the offsets that were read from the
-/// source.
+/// Compares the committed offsets of groups, and the start offsets of share groups, in both
+/// directions. It always reads the target first, so that a running copier cannot take a group there
+/// past the offsets that were read from the source.
 final class CommitComparison {
-    /// The groups whose offsets are in memory at once.
-    private static final int GROUPS_PER_BATCH = 200;
-
     private enum Mismatch {
         LAGGING(Verdict.LAG, Kind.GROUP_OFFSETS, "is behind on the target"),
+        AWAITS_STOP(
+                Verdict.NOTE,
+                Kind.SHARE_GROUP,
+                "is a share group, whose start offsets only a planned stop copies"),
         MOVED(Verdict.NOTE, Kind.GROUP_OFFSETS, "has moved on since the stop"),
         BEHIND(Verdict.DIFFERENCE, Kind.GROUP_OFFSETS, "would repeat records on the target"),
         MISSING(Verdict.DIFFERENCE, Kind.GROUP_OFFSETS, "lacks offsets on the target"),
@@ -71,75 +72,52 @@ final class CommitComparison {
     /// Compares once, and returns the findings of each selected group that has offsets for the
     /// partitions, or may have.
     CompletableFuture<Map<String, List<ComparisonFinding>>> compare(Predicate<String> selection) {
-        return ListedGroups.read(target)
-                .thenCompose(to ->
-                        ListedGroups.read(source)
-                                .thenCompose(from -> compare(from, to, selection)));
-    }
-
-    private CompletableFuture<Map<String, List<ComparisonFinding>>> compare(
-            ListedGroups from, ListedGroups to, Predicate<String> selection) {
-        var ids = new TreeSet<>(from.ids());
-        ids.addAll(to.ids());
-        listed.addAll(ids);
-        listed.addAll(from.shareGroups());
-        ids.removeIf(selection.negate());
-        var findings = new TreeMap<String, List<ComparisonFinding>>();
-        return Futures.inBatches(ids, GROUPS_PER_BATCH, batch -> compare(from, to, batch, findings))
-                .thenApply(_ -> {
-                    for (String id : from.shareGroups()) {
-                        if (selection.test(id)) {
-                            findings.computeIfAbsent(id, _ -> new ArrayList<>()).add(share(id));
-                        }
-                    }
-                    return findings;
-                });
-    }
-
-    private static ComparisonFinding share(String id) {
-        return Subject.group(id)
-                .finding(
-                        Verdict.UNVERIFIED,
-                        Kind.SHARE_GROUP,
-                        "is a share group, whose positions are neither copied nor compared. Set them with kafka-share-groups.sh, and leave it out with --exclude-groups");
-    }
-
-    private CompletableFuture<?> compare(
-            ListedGroups from,
-            ListedGroups to,
-            List<String> ids,
-            Map<String, List<ComparisonFinding>> findings) {
-        return to.offsets(ids)
+        var to = new RemoteGroups(target);
+        var from = new RemoteGroups(source);
+        return to.readWithShareGroups(selection)
                 .thenCompose(copies ->
-                        from.offsets(ids)
-                                .thenAccept(originals -> {
-                                    for (String id : ids) {
+                        from.readWithShareGroups(selection)
+                                .thenApply(originals -> {
+                                    listed.addAll(from.listed());
+                                    listed.addAll(to.listed());
+                                    Set<String> shareGroups = from.shareGroups();
+                                    var findings = new TreeMap<String, List<ComparisonFinding>>();
+                                    for (String id : listed) {
                                         findings.compute(
-                                                id, (_, _) -> compare(id, originals, copies));
+                                                id,
+                                                (_, _) ->
+                                                        compare(
+                                                                id,
+                                                                shareGroups.contains(id),
+                                                                originals,
+                                                                copies));
                                     }
+                                    return findings;
                                 }));
     }
 
     /// Returns null if the group has no offsets for the partitions.
     private @Nullable List<ComparisonFinding> compare(
             String id,
-            Results<String, Map<TopicPartition, Commit>> originals,
-            Results<String, Map<TopicPartition, Commit>> copies) {
+            boolean isShareGroup,
+            Results<String, Map<TopicPartition, Committed>> originals,
+            Results<String, Map<TopicPartition, Committed>> copies) {
         var findings = new ArrayList<ComparisonFinding>();
         addUnreadable(id, source, originals.errors().get(id), findings);
         addUnreadable(id, target, copies.errors().get(id), findings);
         if (!findings.isEmpty()) {
             return findings;
         }
-        Map<TopicPartition, Commit> from = originals.values().getOrDefault(id, Map.of());
-        Map<TopicPartition, Commit> to = copies.values().getOrDefault(id, Map.of());
+        Map<TopicPartition, Committed> from = originals.values().getOrDefault(id, Map.of());
+        Map<TopicPartition, Committed> to = copies.values().getOrDefault(id, Map.of());
         var partitions = new TreeSet<>(from.keySet());
         partitions.addAll(to.keySet());
         partitions.retainAll(states.keySet());
         var mismatches = new EnumMap<Mismatch, List<TopicPartition>>(Mismatch.class);
         for (TopicPartition each : partitions) {
             TargetState state = requireNonNull(states.get(each));
-            if (mismatch(state, from.get(each), to.get(each)) instanceof Mismatch found) {
+            if (mismatch(state, isShareGroup, from.get(each), to.get(each))
+                    instanceof Mismatch found) {
                 mismatches.computeIfAbsent(found, _ -> new ArrayList<>()).add(each);
             }
         }
@@ -164,14 +142,17 @@ final class CommitComparison {
     }
 
     private static @Nullable Mismatch mismatch(
-            TargetState state, @Nullable Commit original, @Nullable Commit copy) {
+            TargetState state,
+            boolean isShareGroup,
+            @Nullable Committed original,
+            @Nullable Committed copy) {
         boolean isWritable = state == TargetState.WRITABLE;
         if (original == null) {
             return isWritable ? null : Mismatch.EXTRA;
         }
         if (copy == null || copy.offset() < original.offset()) {
             if (state == TargetState.FOLLOWING) {
-                return Mismatch.LAGGING;
+                return isShareGroup ? Mismatch.AWAITS_STOP : Mismatch.LAGGING;
             }
             return copy == null ? Mismatch.MISSING : Mismatch.BEHIND;
         }
@@ -189,8 +170,8 @@ final class CommitComparison {
             String id,
             Mismatch mismatch,
             List<TopicPartition> partitions,
-            Map<TopicPartition, Commit> from,
-            Map<TopicPartition, Commit> to) {
+            Map<TopicPartition, Committed> from,
+            Map<TopicPartition, Committed> to) {
         String detail = mismatch.text;
         if (mismatch.verdict.isFailure()) {
             TopicPartition first = partitions.getFirst();
@@ -211,7 +192,7 @@ final class CommitComparison {
                 .retriable(mayClear);
     }
 
-    private static String describe(@Nullable Commit commit) {
+    private static String describe(@Nullable Committed commit) {
         return commit == null ? "no offset" : "offset " + commit.offset();
     }
 }

@@ -1,5 +1,7 @@
 package dev.odradek.broker.mirror.compare;
 
+import static dev.odradek.broker.mirror.topics.TopicReplication.MIN_ISR;
+
 import dev.odradek.broker.config.StoredValue;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
@@ -8,6 +10,7 @@ import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Kind;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Subject;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Verdict;
+import dev.odradek.broker.mirror.topics.TopicReplication;
 import dev.odradek.metadata.TopicMirror;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Compares the effective configs of a topic: those that are set on it in either cluster, and those
 /// that decide which records it accepts and keeps.
 record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target) {
-    private static final String MIN_ISR = "min.insync.replicas";
+
     private static final String TOMBSTONE_RETENTION = "delete.retention.ms";
     private static final String TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
     private static final List<String> TIMESTAMP_BOUNDS =
@@ -50,7 +53,8 @@ record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target)
         Map<String, String> wanted = effective(source);
         Map<String, String> actual = effective(target);
         // Kafka 3.6 replaced one limit with two (KIP-937).
-        if (wanted.get(TIMESTAMP_DIFFERENCE) instanceof String limit) {
+        if (!wanted.keySet().containsAll(TIMESTAMP_BOUNDS)
+                && wanted.remove(TIMESTAMP_DIFFERENCE) instanceof String limit) {
             TIMESTAMP_BOUNDS.forEach(name -> wanted.putIfAbsent(name, limit));
         }
         var names = new TreeSet<>(ESSENTIAL);
@@ -132,17 +136,18 @@ record ConfigComparison(Subject topic, TopicConfigs source, TopicConfigs target)
                             "replication factor %s on the target, but %s on the source"
                                     .formatted(targetFactor, sourceFactor),
                             targetFactor >= factorMax,
-                            "Add replicas with kafka-reassign-partitions.sh, or accept the factor with --replication-factor"));
+                            "Add replicas with kafka-reassign-partitions.sh, or accept the factor with 'compare --replication-factor'"));
         }
-        long wanted = Math.min(number(source, MIN_ISR), sourceFactor);
-        long actual = number(target, MIN_ISR);
-        if (actual > 0 && actual < wanted) {
+        var wanted = TopicReplication.of(sourceFactor, source);
+        int actual = TopicReplication.of(targetFactor, target).minIsr();
+        if (actual < wanted.minIsr()) {
             findings.add(
                     weaker(
                             "%s=%s on the target, but %s on the source"
-                                    .formatted(MIN_ISR, actual, wanted),
-                            targetFactor < sourceFactor || target.overrides().contains(MIN_ISR),
-                            "Set it on the topic with kafka-configs.sh"));
+                                    .formatted(MIN_ISR, actual, wanted.minIsr()),
+                            actual >= wanted.withFactor(targetFactor).minIsr()
+                                    || target.overrides().contains(MIN_ISR),
+                            "Set it on the topic with kafka-configs.sh, even if you accept that value"));
         }
         return findings;
     }

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNullElse;
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
+import dev.odradek.broker.mirror.cluster.ReplicationFactors;
 import dev.odradek.broker.mirror.cluster.Results;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.broker.mirror.compare.ComparisonFinding.Kind;
@@ -38,6 +39,7 @@ final class TopicSurvey {
     private final @Nullable Short chosenFactor;
     private final Map<String, ComparedTopic> topics = new TreeMap<>();
     private final Map<String, ConfigComparison> comparable = new TreeMap<>();
+    private final Map<String, Integer> sourceFactors = new TreeMap<>();
 
     TopicSurvey(
             RemoteCluster source,
@@ -53,7 +55,10 @@ final class TopicSurvey {
     CompletableFuture<Map<String, ComparedTopic>> run(BatchFetcher targetBatches) {
         var offsets = new OffsetComparison(source, target);
         return read(target)
-                .thenCompose(to -> read(source).thenAccept(from -> compare(from, to)))
+                .thenCompose(to ->
+                        read(source)
+                                .thenCompose(
+                                        from -> readFactors().thenRun(() -> compare(from, to))))
                 .thenCompose(_ -> offsets.read(partitions()))
                 .thenCompose(_ -> offsets.findStopMarkers(targetBatches, this::isClosing))
                 .thenApply(_ -> {
@@ -64,6 +69,10 @@ final class TopicSurvey {
                     });
                     return topics;
                 });
+    }
+
+    private CompletableFuture<?> readFactors() {
+        return ReplicationFactors.read(source, topics.keySet()).thenAccept(sourceFactors::putAll);
     }
 
     private List<TopicPartition> partitions() {
@@ -183,8 +192,7 @@ final class TopicSurvey {
         for (int index = 0; index < Math.min(wanted, actual); index++) {
             topic.partitions.add(new TopicPartition(name, index));
         }
-        // A reassignment adds replicas to some partitions for a while.
-        int original = from.view.fewestReplicas(name);
+        int original = sourceFactors.getOrDefault(name, 0);
         int copy = to.view.fewestReplicas(name);
         if (original > 0 && copy > 0) {
             int brokers = to.view.brokers().size();

@@ -1,5 +1,6 @@
-/// Compares a source with its mirrors, and changes neither. It uses no code and no conclusion of
-/// the copier, so that a fault there cannot hide itself. [ClusterComparison] is the entry point.
+/// Compares a source with its mirrors, and changes neither. It shares with the copier only the code
+/// that lists offsets, configs and groups, and none of its conclusions, so that a fault in those
+/// cannot hide itself. [ClusterComparison] is the entry point.
 ///
 /// Threads: the command's event loop.
 @NullMarked

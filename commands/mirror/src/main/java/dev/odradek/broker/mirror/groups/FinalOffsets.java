@@ -1,5 +1,6 @@
 package dev.odradek.broker.mirror.groups;
 
+import static dev.odradek.broker.mirror.cluster.NameList.abbreviate;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
@@ -97,7 +98,7 @@ public final class FinalOffsets {
             List<TopicPartition> partitions = List.copyOf(copied);
             String text =
                     "had read on in the source, so its offsets were moved forward in topics that were already writable: "
-                            + GroupComparison.abbreviate(partitions);
+                            + abbreviate(partitions);
             warnings.add(StopWarning.group(group, partitions, text));
         });
         warnings.addAll(differences);
@@ -172,7 +173,7 @@ public final class FinalOffsets {
                                     .toList();
                     String text =
                             "has records on the source that were not copied before it became writable: "
-                                    + GroupComparison.abbreviate(starts);
+                                    + abbreviate(starts);
                     warnings.add(StopWarning.topic(topic, partitions, text));
                 });
         return warnings;

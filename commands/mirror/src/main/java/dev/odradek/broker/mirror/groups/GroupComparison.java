@@ -1,5 +1,7 @@
 package dev.odradek.broker.mirror.groups;
 
+import static dev.odradek.broker.mirror.cluster.NameList.abbreviate;
+
 import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.StopWarning;
@@ -13,13 +15,11 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Compares all groups of two clusters, selected or not, in the topics of a planned stop. It sends
 /// no request.
 final class GroupComparison {
-    private static final int PARTITIONS_PER_LINE = 10;
 
     /// How a group's offset on the target relates to the source's.
     private enum Difference {
@@ -262,18 +262,6 @@ final class GroupComparison {
 
     private static String offset(@Nullable Committed committed) {
         return committed == null ? "none" : Long.toString(committed.offset());
-    }
-
-    static String abbreviate(List<?> items) {
-        String listed =
-                items.stream()
-                        .limit(PARTITIONS_PER_LINE)
-                        .map(String::valueOf)
-                        .collect(Collectors.joining(", "));
-        return items.size() <= PARTITIONS_PER_LINE
-                ? listed
-                : "%s and %s more, which --json lists"
-                        .formatted(listed, items.size() - PARTITIONS_PER_LINE);
     }
 
     private static <T extends Comparable<T>> SortedSet<T> union(

@@ -49,6 +49,7 @@ public final class RemoteGroups {
     private final RemoteCluster cluster;
     private final boolean requireStable;
     private final Map<String, PeerAddress> coordinators = new TreeMap<>();
+    private final Set<String> listed = new TreeSet<>();
     private final Map<String, String> states = new HashMap<>();
     private final Map<String, String> protocolTypes = new TreeMap<>();
     private final Results<String, Map<TopicPartition, Committed>> offsets = new Results<>();
@@ -68,7 +69,7 @@ public final class RemoteGroups {
     /// it would create the offsets topic on a source that has none. Share groups are omitted.
     public CompletableFuture<Results<String, Map<TopicPartition, Committed>>> read(
             Selection selection) {
-        return list(selection, requireStable)
+        return list(selection, false)
                 .thenCompose(_ ->
                         fetchAll(
                                 coordinators.keySet().stream()
@@ -76,15 +77,19 @@ public final class RemoteGroups {
                                         .toList()));
     }
 
-    /// Like [#read], but for the `stop` command: it asks every broker, and includes the start
-    /// offsets of share groups.
+    /// Like [#read], but asks every broker, and includes the start offsets of share groups.
     public CompletableFuture<Results<String, Map<TopicPartition, Committed>>> readWithShareGroups(
             Predicate<String> selection) {
         return list(selection, true).thenCompose(_ -> fetchAll(coordinators.keySet()));
     }
 
+    /// Returns all groups that were listed, also those that do not match.
+    public Set<String> listed() {
+        return Collections.unmodifiableSet(listed);
+    }
+
     /// Returns the protocol type of each matching group that was listed.
-    public Map<String, String> protocolTypes() {
+    Map<String, String> protocolTypes() {
         return Collections.unmodifiableMap(protocolTypes);
     }
 
@@ -136,8 +141,11 @@ public final class RemoteGroups {
                                 broker + " returned " + ErrorCode.of(response.errorCode()));
                     }
                     for (var group : response.groups()) {
-                        if (selection.test(group.groupId())
-                                && !MirrorNote.isNoteGroup(group.groupId())) {
+                        if (MirrorNote.isNoteGroup(group.groupId())) {
+                            continue;
+                        }
+                        listed.add(group.groupId());
+                        if (selection.test(group.groupId())) {
                             protocolTypes.put(group.groupId(), group.protocolType());
                             coordinators.put(group.groupId(), broker);
                             states.put(group.groupId(), group.groupState());

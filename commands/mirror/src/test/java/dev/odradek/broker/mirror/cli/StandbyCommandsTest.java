@@ -16,6 +16,7 @@ import dev.odradek.wire.MirrorNote;
 import dev.odradek.wire.OffsetsCopy;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
+import dev.odradek.wire.message.DescribeProducersRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -69,6 +70,18 @@ class StandbyCommandsTest {
         recordCopy(5_000, "");
         readOn();
         assertThat(describe()).isTrue();
+    }
+
+    @Test
+    void describeDoesNotFailBecauseItCannotListTransactions() {
+        recordCopy(5_000, "");
+        readOn();
+        copy.openFrom = 3;
+        target.accepts =
+                target.accepts.and(request -> !(request instanceof DescribeProducersRequest));
+
+        assertThat(describe()).isTrue();
+        assertThat(output()).contains("Cannot list the target's transactions in orders-0");
     }
 
     @Test
@@ -155,7 +168,8 @@ class StandbyCommandsTest {
         original.end = 15;
         source.shareGroup("queue");
         assertThat(describe()).isTrue();
-        assertThat(output()).contains("Check that a copier runs", "Share group queue is copied");
+        assertThat(output())
+                .contains("Check that a copier runs", "A planned stop copies its start");
     }
 
     @Test

@@ -3,9 +3,10 @@ package dev.odradek.broker.mirror.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.mirror.cluster.Selection;
-import dev.odradek.broker.mirror.compare.ListedGroups.Commit;
+import dev.odradek.broker.mirror.groups.Committed;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.MirrorNote;
 import dev.odradek.wire.TopicPartition;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class ComparedGroupsTest extends MirroredPair {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
     private static void commit(StoredCluster cluster, String group, long offset) {
-        cluster.groups.put(group, Map.of(ORDERS, new Commit(offset, "", -1)));
+        cluster.groups.put(group, Map.of(ORDERS, new Committed(offset, "", -1)));
     }
 
     @ParameterizedTest
@@ -66,9 +67,9 @@ class ComparedGroupsTest extends MirroredPair {
 
     @Test
     void detectsOtherMetadataButNotAnotherEpoch() {
-        source.groups.put("same", Map.of(ORDERS, new Commit(5, "note", 7)));
-        target.groups.put("same", Map.of(ORDERS, new Commit(5, "note", -1)));
-        source.groups.put("other", Map.of(ORDERS, new Commit(5, "note", 7)));
+        source.groups.put("same", Map.of(ORDERS, new Committed(5, "note", 7)));
+        target.groups.put("same", Map.of(ORDERS, new Committed(5, "note", -1)));
+        source.groups.put("other", Map.of(ORDERS, new Committed(5, "note", 7)));
         commit(target, "other", 5);
 
         assertThat(compare()).containsExactly("difference group-metadata");
@@ -85,7 +86,8 @@ class ComparedGroupsTest extends MirroredPair {
 
     @Test
     void ignoresOtherTopicsAndGroups() {
-        target.groups.put("billing", Map.of(new TopicPartition("other", 0), new Commit(1, "", -1)));
+        target.groups.put(
+                "billing", Map.of(new TopicPartition("other", 0), new Committed(1, "", -1)));
         commit(target, "audit", 5);
         groups = Selection.of("billing");
 
@@ -94,11 +96,27 @@ class ComparedGroupsTest extends MirroredPair {
     }
 
     @Test
-    void namesShareGroups() {
+    void comparesShareGroupsOnceTheStopHasCopiedThem() {
         source.shareGroups.add("workers");
+        target.shareGroups.add("workers");
+        commit(source, "workers", 5);
+        assertThat(compare()).containsExactly("note share-group");
+        assertThat(messages().getFirst()).endsWith("only a planned stop copies");
 
-        assertThat(compare()).containsExactly("unverified share-group");
-        assertThat(messages().getFirst()).startsWith("Group workers is a share group");
+        stopMirror();
+        assertThat(compare()).containsExactly("difference group-offsets");
+
+        commit(target, "workers", 5);
+        assertThat(compare()).isEmpty();
+    }
+
+    @Test
+    void ignoresTheGroupsThatHoldNotes() {
+        commit(source, MirrorNote.STOP.groupId(), 5);
+        commit(target, MirrorNote.OFFSETS_COPY.groupId(), 5);
+        target.groupError = ErrorCode.GROUP_AUTHORIZATION_FAILED;
+
+        assertThat(compare()).isEmpty();
     }
 
     @Test

@@ -223,6 +223,35 @@ class ComparedTopicsTest extends MirroredPair {
     }
 
     @Test
+    void doesNotCountTheReplicasThatAReassignmentRemoves() {
+        sourceTopic.replicas = 2;
+        sourceTopic.removingReplicas = 1;
+
+        assertThat(compare()).isEmpty();
+    }
+
+    @Test
+    void demandsTheMinimumIsrThatANewMirrorWouldGetInASmallTarget() {
+        sourceTopic.replicas = 5;
+        source.defaults.put("min.insync.replicas", "3");
+        target.brokers = 3;
+        targetTopic.replicas = 3;
+        assertThat(compare()).containsExactly("note replication", "difference replication");
+
+        target.defaults.put("min.insync.replicas", "2");
+        assertThat(compare()).containsExactly("note replication", "note replication");
+    }
+
+    @Test
+    void acceptsTheSuccessorsOfTheOldTimestampLimit() {
+        sourceTopic.overrides.put("message.timestamp.difference.max.ms", "7");
+        targetTopic.overrides.put("message.timestamp.before.max.ms", "7");
+        targetTopic.overrides.put("message.timestamp.after.max.ms", "7");
+
+        assertThat(compare()).isEmpty();
+    }
+
+    @Test
     void detectsALowerMinimumIsrUnlessItIsSetOnTheTopic() {
         sourceTopic.replicas = 2;
         targetTopic.replicas = 2;

@@ -6,7 +6,7 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.StubbedClusters;
-import dev.odradek.broker.mirror.compare.ListedGroups.Commit;
+import dev.odradek.broker.mirror.groups.Committed;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.peer.VersionCap;
@@ -21,6 +21,11 @@ import dev.odradek.wire.message.DescribeConfigsRequest;
 import dev.odradek.wire.message.DescribeConfigsResponse;
 import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResult;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseTopic;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.FetchableTopicResponse;
@@ -32,6 +37,10 @@ import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.message.ListOffsetsResponse;
 import dev.odradek.wire.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
 import dev.odradek.wire.message.ListOffsetsResponse.ListOffsetsTopicResponse;
+import dev.odradek.wire.message.ListPartitionReassignmentsRequest;
+import dev.odradek.wire.message.ListPartitionReassignmentsResponse;
+import dev.odradek.wire.message.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
+import dev.odradek.wire.message.ListPartitionReassignmentsResponse.OngoingTopicReassignment;
 import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.MetadataResponse;
 import dev.odradek.wire.message.MetadataResponse.MetadataResponseBroker;
@@ -69,13 +78,14 @@ final class StoredCluster {
         final Map<String, String> overrides = new TreeMap<>();
         Uuid id = new Uuid(1, 1);
         int replicas = 1;
+        int removingReplicas;
         int leader;
         ErrorCode configError = ErrorCode.NONE;
     }
 
     final Map<String, Topic> topics = new TreeMap<>();
     final Map<String, String> defaults = new TreeMap<>();
-    final Map<String, Map<TopicPartition, Commit>> groups = new TreeMap<>();
+    final Map<String, Map<TopicPartition, Committed>> groups = new TreeMap<>();
     final Set<String> shareGroups = new TreeSet<>();
     final Set<Integer> unreachable = new TreeSet<>();
     String id;
@@ -126,13 +136,26 @@ final class StoredCluster {
             case FetchRequest each -> fetch(each, broker, version);
             case ListGroupsRequest _ -> broker == 0 ? listGroups() : new ListGroupsResponse();
             case OffsetFetchRequest each ->
-                    isSource ? commits(each.groupId()) : batchedCommits(each);
+                    isSource
+                            ? commits(each.groupId())
+                            : new OffsetFetchResponse()
+                                    .groups(
+                                            each.groups().stream()
+                                                    .map(group -> batchedCommits(group.groupId()))
+                                                    .toList());
+            case DescribeShareGroupOffsetsRequest each ->
+                    new DescribeShareGroupOffsetsResponse()
+                            .groups(
+                                    each.groups().stream()
+                                            .map(group -> startOffsets(group.groupId()))
+                                            .toList());
+            case ListPartitionReassignmentsRequest _ -> reassignments();
             default -> throw new AssertionError("Not a read: " + request);
         };
     }
 
     private MetadataResponse metadata() {
-        var response = new MetadataResponse().clusterId(id);
+        var response = new MetadataResponse().clusterId(id).controllerId(0);
         for (int i = 0; i < brokers; i++) {
             response.brokers().add(new MetadataResponseBroker().nodeId(i).host(id).port(i));
         }
@@ -252,10 +275,8 @@ final class StoredCluster {
     private ListGroupsResponse listGroups() {
         var response = new ListGroupsResponse();
         for (String group : groups.keySet()) {
-            response.groups().add(new ListedGroup().groupId(group).protocolType("consumer"));
-        }
-        for (String group : shareGroups) {
-            response.groups().add(new ListedGroup().groupId(group).protocolType("share"));
+            String type = shareGroups.contains(group) ? "share" : "consumer";
+            response.groups().add(new ListedGroup().groupId(group).protocolType(type));
         }
         return response;
     }
@@ -276,8 +297,36 @@ final class StoredCluster {
         return response;
     }
 
-    private OffsetFetchResponse batchedCommits(OffsetFetchRequest request) {
-        String name = request.groups().getFirst().groupId();
+    private DescribeShareGroupOffsetsResponseGroup startOffsets(String name) {
+        var group = new DescribeShareGroupOffsetsResponseGroup().groupId(name);
+        groups.getOrDefault(name, Map.of())
+                .forEach((partition, start) -> {
+                    var offset =
+                            new DescribeShareGroupOffsetsResponsePartition()
+                                    .partitionIndex(partition.partition())
+                                    .startOffset(start.offset());
+                    var topic =
+                            new DescribeShareGroupOffsetsResponseTopic()
+                                    .topicName(partition.topic());
+                    group.topics().add(topic.partitions(List.of(offset)));
+                });
+        return group;
+    }
+
+    private ListPartitionReassignmentsResponse reassignments() {
+        var response = new ListPartitionReassignmentsResponse();
+        topics.forEach((name, topic) -> {
+            var partition =
+                    new OngoingPartitionReassignment()
+                            .replicas(Collections.nCopies(topic.replicas, 0))
+                            .removingReplicas(Collections.nCopies(topic.removingReplicas, 0));
+            response.topics()
+                    .add(new OngoingTopicReassignment().name(name).partitions(List.of(partition)));
+        });
+        return response;
+    }
+
+    private OffsetFetchResponseGroup batchedCommits(String name) {
         var group = new OffsetFetchResponseGroup().groupId(name).errorCode(groupError.code());
         groups.getOrDefault(name, Map.of())
                 .forEach((partition, commit) -> {
@@ -290,7 +339,7 @@ final class StoredCluster {
                     var topic = new OffsetFetchResponseTopics().name(partition.topic());
                     group.topics().add(topic.partitions(List.of(offset)));
                 });
-        return new OffsetFetchResponse().groups(List.of(group));
+        return group;
     }
 
     private final class Channel implements PeerChannel {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The part of `describe` that finds why partitions cannot be copied. It makes the kinds of request
 /// that a copier makes, in forms that change nothing.
-final class BlockedPartitions {
+final class BlockageReport {
     /// A copier stores its catch-up time at least every four minutes.
     private static final long STALLED_MS = 300_000;
 
@@ -29,7 +29,7 @@ final class BlockedPartitions {
     private final Problems obstacles;
     private List<Integer> unableBrokers = List.of();
 
-    BlockedPartitions(BlockingCluster source, BlockingCluster target, Problems obstacles) {
+    BlockageReport(BlockingCluster source, BlockingCluster target, Problems obstacles) {
         this.source = source;
         this.target = target;
         this.obstacles = obstacles;
@@ -124,7 +124,7 @@ final class BlockedPartitions {
                         ends.keySet(),
                         Apis.FETCH,
                         topics -> fetchRequest(topics, ends),
-                        BlockedPartitions::addErrors));
+                        BlockageReport::addErrors));
     }
 
     private static FetchRequest fetchRequest(
