@@ -139,7 +139,7 @@ public final class PlantedMirrorBugs {
                             .plantedBy(
                                     dropCall(
                                             "broker.mirror.copy.LogStartSkip",
-                                            "plan",
+                                            "clear",
                                             "hasRecords"))
                             .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
                     bug(144, "SKIP_LEAVES_TRANSACTION_OPEN")

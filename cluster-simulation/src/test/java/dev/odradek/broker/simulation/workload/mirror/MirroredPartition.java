@@ -139,7 +139,7 @@ public final class MirroredPartition {
             return;
         }
         boolean isFiller = batch.maxTimestamp() == BatchLayout.NO_TIMESTAMP;
-        if (start >= end || (isFiller && continuedAt == end && batch.isControl())) {
+        if (start >= end) {
             continuedAt = isFiller ? batch.nextOffset() : batch.baseOffset();
         }
         end = batch.nextOffset();

@@ -128,6 +128,9 @@ final class HistoryCheck {
     }
 
     private Outcome readTail(Fetched fetched, boolean isStartTrusted) {
+        known.isSkipUnfinished =
+                fetched.firstBatch() instanceof RecordBatchView batch
+                        && RewrittenBatches.isOwnAbort(batch);
         BatchFingerprint tail;
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
             known.targetStart = known.end();
@@ -157,6 +160,7 @@ final class HistoryCheck {
     /// none, or the topic from which they were copied would no longer have them either.
     private boolean isExpendable(BatchFingerprint tail) {
         return !known.hasRecords()
+                || known.isSkipUnfinished
                 || topic.isRepartitionTopic()
                 || topic.hasExpired(tail.timestampMs(), clock.wallMs());
     }

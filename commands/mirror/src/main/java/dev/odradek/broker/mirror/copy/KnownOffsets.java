@@ -19,6 +19,10 @@ final class KnownOffsets {
     long targetStart;
     CopyWrite position = new CopyWrite(-1, -1);
 
+    /// Whether the last [HistoryCheck] found that the copy ends with the abort markers of a
+    /// [LogStartSkip], which has yet to delete the records.
+    boolean isSkipUnfinished;
+
     void onSourceEnd(long offset, long nowMs) {
         sourceEnd = offset;
         sourceEndMs = nowMs;
@@ -43,9 +47,9 @@ final class KnownOffsets {
         return targetStart < end();
     }
 
-    /// Whether the copy has begun, and the source has deleted offsets that it has not reached.
+    /// Whether the copy has begun, and the source has deleted offsets that it has not copied.
     boolean isOvertaken() {
-        return end() > 0 && sourceStart > end();
+        return end() > 0 && (isSkipUnfinished ? sourceStart >= end() : sourceStart > end());
     }
 
     /// Whether the initial copy has many offsets left after `offset`.

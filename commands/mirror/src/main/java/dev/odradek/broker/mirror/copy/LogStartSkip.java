@@ -6,7 +6,6 @@ import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.DescribeProducersResponse.ProducerState;
 import dev.odradek.wire.record.BatchScanner;
-import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,13 +14,15 @@ import java.util.TreeMap;
 /// a follower in that position, it discards the log and its open transactions.
 ///
 /// ```
-/// ListingTransactions -> ReadingAhead -> Clearing -> Writing
+/// ListingTransactions -> ReadingAhead -> Aborting -> Clearing -> Filling
 /// ```
 ///
-/// The old records are deleted first, so that the copy never has a hole. The skipped offsets then
-/// get an abort marker for each open transaction, whose own marker may be among the deleted
-/// records. That aborts only deleted records: any later ones of the producer begin a new
-/// transaction.
+/// The marker of an open transaction may be among the deleted records, so the first skipped offsets
+/// get abort markers. They abort only deleted records: any later ones of the producer begin a new
+/// transaction. They precede the deletion, because after it a replica that restarts no longer lists
+/// the transactions, while the others keep them open.
+///
+/// The old records are deleted before anything else is written, so that the copy never has a hole.
 final class LogStartSkip {
     private sealed interface Step {}
 
@@ -33,9 +34,12 @@ final class LogStartSkip {
     /// @param open by producer ID
     private record ReadingAhead(SortedMap<Long, ProducerState> open, long offset) implements Step {}
 
-    private record Clearing(RewrittenBatches filler) implements Step {}
+    private record Aborting(RewrittenBatches markers) implements Step {}
 
-    private record Writing(RewrittenBatches filler) implements Step {}
+    private record Clearing() implements Step {}
+
+    /// Moves the end of the emptied copy to the source's log start offset.
+    private record Filling(RewrittenBatches gap) implements Step {}
 
     private final KnownOffsets known;
     private Step step = new ListingTransactions();
@@ -51,11 +55,11 @@ final class LogStartSkip {
             case ListingTransactions _ -> CopyCall.LIST_TRANSACTIONS;
             case ReadingAhead _ -> CopyCall.READ_AHEAD;
             case Clearing _ -> CopyCall.TRIM;
-            case Writing _ -> CopyCall.WRITE;
+            case Aborting _, Filling _ -> CopyCall.WRITE;
         };
     }
 
-    /// See [PartitionCopy#offset].
+    /// See [CopyState#offset].
     long offset() {
         return step instanceof ReadingAhead ahead ? ahead.offset() : known.end();
     }
@@ -68,8 +72,7 @@ final class LogStartSkip {
                 open.put(producer.producerId(), producer);
             }
         }
-        plan(open, known.sourceStart);
-        return Outcome.UNFINISHED;
+        return abort(open, known.sourceStart);
     }
 
     Outcome onFetched(Fetched fetched, TopicMirror mirror) {
@@ -92,41 +95,49 @@ final class LogStartSkip {
             }
             next = Math.max(next, scanner.batch().nextOffset());
         }
-        plan(open, next);
-        return Outcome.UNFINISHED;
+        return abort(open, next);
     }
 
-    private void plan(SortedMap<Long, ProducerState> open, long readOffset) {
+    private Outcome abort(SortedMap<Long, ProducerState> open, long readOffset) {
         if (open.size() > known.sourceStart - known.end()) {
-            step = new ReadingAhead(open, readOffset);
-            return;
+            return continueWith(new ReadingAhead(open, readOffset));
         }
-        RewrittenBatches filler =
-                open.isEmpty()
-                        ? RewrittenBatches.gapUntil(known.sourceStart)
-                        : RewrittenBatches.abortsUntil(known.sourceStart, open.values());
-        step = known.hasRecords() ? new Clearing(filler) : new Writing(filler);
+        return open.isEmpty()
+                ? clear()
+                : continueWith(new Aborting(RewrittenBatches.aborts(known.end(), open.values())));
+    }
+
+    private Outcome clear() {
+        return known.hasRecords() ? continueWith(new Clearing()) : fill();
     }
 
     Outcome onCleared() {
-        if (!(step instanceof Clearing(var filler))) {
-            throw unexpected("records are deleted");
-        }
-        step = new Writing(filler);
-        return Outcome.UNFINISHED;
+        Invariant.check(step instanceof Clearing, "records are deleted in %s", step);
+        return fill();
     }
 
-    ByteBuf nextWrite() {
-        if (!(step instanceof Writing(var filler))) {
-            throw unexpected("records are written");
-        }
-        return filler.bytes();
+    private Outcome fill() {
+        return known.end() < known.sourceStart
+                ? continueWith(new Filling(RewrittenBatches.gapUntil(known.sourceStart)))
+                : Outcome.FINISHED;
+    }
+
+    RewrittenBatches nextWrite() {
+        return switch (step) {
+            case Aborting(var markers) -> markers;
+            case Filling(var gap) -> gap;
+            default -> throw unexpected("records are written");
+        };
     }
 
     Outcome onWritten() {
-        Invariant.check(step instanceof Writing, "a write ends in %s", step);
-        known.onWritten(known.sourceStart);
-        return Outcome.FINISHED;
+        known.onWritten(nextWrite().end());
+        return step instanceof Aborting ? clear() : Outcome.FINISHED;
+    }
+
+    private Outcome continueWith(Step next) {
+        step = next;
+        return Outcome.UNFINISHED;
     }
 
     private BrokenInvariantException unexpected(String event) {

@@ -412,9 +412,10 @@ final class PartitionCopy {
     }
 
     ByteBuf nextWrite() {
-        return state instanceof Skipping(_, var skip)
-                ? skip.nextWrite()
-                : state.transfer().nextWrite();
+        return (state instanceof Skipping(_, var skip)
+                        ? skip.nextWrite()
+                        : state.transfer().nextWrite())
+                .bytes();
     }
 
     int copiedEpoch() {

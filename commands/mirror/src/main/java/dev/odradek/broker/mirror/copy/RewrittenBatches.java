@@ -35,11 +35,11 @@ record RewrittenBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGap
         return new RewrittenBatches(bytes, end, BatchLayout.NO_LEADER_EPOCH, true);
     }
 
-    /// Returns abort markers for the producers' transactions, at the last offsets before `end`.
-    /// Like the other batches that have no original, they have no timestamp.
-    static RewrittenBatches abortsUntil(long end, Collection<ProducerState> producers) {
+    /// Returns abort markers for the producers' transactions, at the offsets from `from` on. Like
+    /// the other batches that have no original, they have no timestamp.
+    static RewrittenBatches aborts(long from, Collection<ProducerState> producers) {
         ByteBuf bytes = Unpooled.buffer();
-        long offset = end - producers.size();
+        long offset = from;
         for (ProducerState producer : producers) {
             try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
                 batch.baseOffset(offset++)
@@ -52,7 +52,12 @@ record RewrittenBatches(ByteBuf bytes, long end, int sourceEpoch, boolean hasGap
                 batch.finish();
             }
         }
-        return new RewrittenBatches(bytes, end, BatchLayout.NO_LEADER_EPOCH, true);
+        return new RewrittenBatches(bytes, offset, BatchLayout.NO_LEADER_EPOCH, true);
+    }
+
+    /// Whether a batch of the copy was written by [#aborts].
+    static boolean isOwnAbort(RecordBatchView batch) {
+        return batch.isControl() && batch.maxTimestamp() == BatchLayout.NO_TIMESTAMP;
     }
 
     /// Rewrites the records at and after `from`, up to the first batch that is invalid or

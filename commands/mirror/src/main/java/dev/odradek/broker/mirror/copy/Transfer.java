@@ -4,7 +4,6 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.base.time.Clock;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.ErrorCode;
-import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +72,7 @@ final class Transfer {
         };
     }
 
-    /// See [PartitionCopy#offset].
+    /// See [CopyState#offset].
     long offset(CopyCall call) {
         return call == CopyCall.TRIM ? known.sourceStart : fetchOffset;
     }
@@ -183,9 +182,9 @@ final class Transfer {
         isLastSuspect = false;
     }
 
-    ByteBuf nextWrite() {
+    RewrittenBatches nextWrite() {
         Invariant.check(!needsVerification(), "suspect batches are written");
-        return unwritten.element().bytes();
+        return unwritten.element();
     }
 
     Outcome onWritten() {

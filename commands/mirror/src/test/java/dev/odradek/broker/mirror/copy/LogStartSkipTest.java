@@ -64,6 +64,23 @@ class LogStartSkipTest extends CopierFixture {
         assertThat(copy.openTransactions()).isEmpty();
     }
 
+    /// A replica that restarts after the deletion does not list the transaction, while another may.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void abortsBeforeItDeletesAndFinishesAfterARestart(int sourceStart) {
+        original.appendTransactional(1, "a");
+        RecordCopier first = start();
+        target.deleteError = ErrorCode.REQUEST_TIMED_OUT;
+        original.commit(1).append("b").append("c").start = sourceStart;
+        tasks.runForMs(5_000);
+        assertThat(copy.openTransactions()).isEmpty();
+        pause(first);
+        RecordCopier second = start();
+        assertThat(copy.records()).containsExactly("0=a");
+        target.deleteError = ErrorCode.NONE;
+        assertComplete(second);
+    }
+
     @Test
     void findsTheEndedTransactionIfOnlyOneMarkerFits() {
         useTopicId();
