@@ -23,16 +23,6 @@ public record CopyProgress(
         @Nullable String obstacle,
         boolean isCurrent,
         long skippedRecords) {
-    /// Creates the current state of a copy that has skipped nothing.
-    public CopyProgress(
-            long position,
-            long sourceEnd,
-            long caughtUpMs,
-            boolean isVerified,
-            @Nullable String obstacle) {
-        this(position, sourceEnd, caughtUpMs, isVerified, obstacle, true, 0);
-    }
-
     /// The number of offsets that remain to be copied, or -1 if it is unknown or stale.
     public long lag() {
         return !isCurrent || position < 0 || sourceEnd < 0 ? -1 : Math.max(0, sourceEnd - position);

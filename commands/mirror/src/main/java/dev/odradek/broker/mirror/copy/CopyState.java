@@ -1,6 +1,8 @@
 package dev.odradek.broker.mirror.copy;
 
 import dev.odradek.base.check.BrokenInvariantException;
+import dev.odradek.metadata.TopicMirror;
+import java.util.Set;
 
 /// The state of a [PartitionCopy].
 ///
@@ -15,6 +17,53 @@ import dev.odradek.base.check.BrokenInvariantException;
 /// Verifying, and a missing leader to WithoutLeaders. Asking a state for a part that it lacks is a
 /// bug, and throws.
 sealed interface CopyState {
+    /// Whether a request for `call`, which is not in flight, is due.
+    default boolean needs(CopyCall call, Set<CopyCall> inFlight, long nowMs) {
+        return switch (this) {
+            case WithoutLeaders _, Halted _ -> false;
+            case BackingOff waiting -> call == CopyCall.READ_START && nowMs >= waiting.untilMs;
+            case Checking _ -> call == check().call();
+            case Skipping _ -> call == skip().call();
+            case AwaitingTurn _ ->
+                    !call.readsNewRecords() && transfer().needs(call, inFlight, nowMs);
+            case Copying _ -> transfer().needs(call, inFlight, nowMs);
+        };
+    }
+
+    /// Returns the offset that the request for `call` fetches from, or deletes records up to.
+    default long offset(CopyCall call) {
+        return switch (this) {
+            case Checking _ -> check().offset();
+            case Skipping _ -> skip().offset();
+            default -> transfer().offset(call);
+        };
+    }
+
+    default Outcome onFetched(Fetched fetched, TopicMirror mirror) {
+        return switch (this) {
+            case Checking _ -> check().onFetched(fetched);
+            case Skipping _ -> skip().onFetched(fetched, mirror);
+            default -> transfer().onFetched(fetched, mirror);
+        };
+    }
+
+    default RewrittenBatches nextWrite() {
+        return this instanceof Skipping ? skip().nextWrite() : transfer().nextWrite();
+    }
+
+    default Outcome onWritten() {
+        return this instanceof Skipping ? skip().onWritten() : transfer().onWritten();
+    }
+
+    /// See [PartitionCopy#hasTurn].
+    default boolean hasTurn(KnownOffsets known) {
+        return switch (this) {
+            case Transferring _ -> transfer().hasTurn();
+            case Active _ -> known.end() != 0 && known.isFarBehind(known.next());
+            case WithoutLeaders _, Halted _ -> false;
+        };
+    }
+
     default Leaders leaders() {
         throw lacks("leaders");
     }

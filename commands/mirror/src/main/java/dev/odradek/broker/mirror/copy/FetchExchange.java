@@ -123,8 +123,9 @@ final class FetchExchange extends Exchange {
                 result.records() instanceof BufferedRecords(ByteBuf bytes)
                         ? bytes
                         : Unpooled.EMPTY_BUFFER;
-        // A broker exempts the first batch of a response from the size limits. A poll is left out,
-        // because a partition that has records to fetch continues with FETCH.
+        // A broker exempts the first batch of a response from the size limits, so those cannot
+        // explain an empty result before it. A poll never counts as withheld, because a partition
+        // that has records to fetch continues with FETCH.
         boolean hadRoom = recordBytes == 0 && !isThrottled && call != CopyCall.POLL;
         recordBytes += records.readableBytes();
         ErrorCode error = ErrorCode.of(result.errorCode());

@@ -39,7 +39,7 @@ final class FetchMode {
     }
 
     void onFetched(CopyCall call, Fetched fetched) {
-        // A repeated fetch that had no room for this partition says nothing new about it.
+        // Keep repeating the fetch if other partitions have filled the response.
         boolean isStillEmpty = call == withheld && !fetched.records().isReadable();
         withheld = fetched.isWithheld() || isStillEmpty ? call : null;
     }

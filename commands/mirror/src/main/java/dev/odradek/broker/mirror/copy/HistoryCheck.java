@@ -157,7 +157,7 @@ final class HistoryCheck {
     }
 
     /// Whether the copy's records may be deleted even if the source topic was recreated: there are
-    /// none, or the topic from which they were copied would no longer have them either.
+    /// none, or the topic from which they were copied has deleted them, or would have by now.
     private boolean isExpendable(BatchFingerprint tail) {
         return !known.hasRecords()
                 || known.isSkipUnfinished
@@ -232,7 +232,7 @@ final class HistoryCheck {
 
     Outcome onTopicId(Uuid topicId) {
         Invariant.check(step instanceof CheckingTopic, "the topic ID is read in %s", step);
-        // Only wait, because one broker may be wrong. The mirror halts once all of them agree.
+        // One broker may have stale metadata, so SourceIdentity halts the mirror only if all agree.
         return topicId.equals(topic.mirror().sourceTopicId())
                 ? pass()
                 : Outcome.retry("The source's leader has another topic of that name: %s", topicId);

@@ -6,11 +6,14 @@ import dev.odradek.wire.CopyWrite;
 /// The latest offsets that the leaders of a partition have reported. They outlive each [CopyState].
 /// An unknown end offset is -1.
 final class KnownOffsets {
+    /// The age up to which the source's end offset is used for the lag.
+    private static final long RECENT_MS_MAX = 15_000;
+
     long sourceStart;
     long sourceEnd = -1;
 
     /// The monotonic time at which the source last reported its end.
-    long sourceEndMs;
+    private long sourceEndMs;
 
     /// The source's high watermark when this copier began the partition. It marks the end of the
     /// initial copy, because the current end of a busy source may never be reached.
@@ -26,6 +29,10 @@ final class KnownOffsets {
     void onSourceEnd(long offset, long nowMs) {
         sourceEnd = offset;
         sourceEndMs = nowMs;
+    }
+
+    boolean isSourceEndRecent(long nowMs) {
+        return nowMs - sourceEndMs <= RECENT_MS_MAX;
     }
 
     void onWritten(long newEnd) {

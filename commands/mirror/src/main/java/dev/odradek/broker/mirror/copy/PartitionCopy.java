@@ -27,7 +27,6 @@ import dev.odradek.wire.compress.MalformedCompressionException;
 import dev.odradek.wire.message.DescribeProducersResponse.ProducerState;
 import dev.odradek.wire.record.MalformedBatchException;
 import dev.odradek.wire.record.OversizedRecordException;
-import io.netty.buffer.ByteBuf;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -41,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 /// discards what it has fetched and verifies the copy again.
 @OwnedBy("the command's event loop")
 final class PartitionCopy {
-    /// The age up to which the source's end offset is used for the lag.
-    private static final long CURRENT_MS_MAX = 15_000;
-
     private final TopicPartition id;
     private final Clock clock;
     private final Set<CopyCall> inFlight = EnumSet.noneOf(CopyCall.class);
@@ -108,17 +104,7 @@ final class PartitionCopy {
     }
 
     boolean needs(CopyCall call, long nowMs) {
-        return !inFlight.contains(call)
-                && switch (state) {
-                    case WithoutLeaders _, Halted _ -> false;
-                    case BackingOff waiting ->
-                            call == CopyCall.READ_START && nowMs >= waiting.untilMs();
-                    case Checking _ -> call == state.check().call();
-                    case Skipping(_, var skip) -> call == skip.call();
-                    case AwaitingTurn(_, var transfer) ->
-                            !call.readsNewRecords() && transfer.needs(call, inFlight, nowMs);
-                    case Copying(_, var transfer) -> transfer.needs(call, inFlight, nowMs);
-                };
+        return !inFlight.contains(call) && state.needs(call, inFlight, nowMs);
     }
 
     /// Marks a request of this kind as in flight, and returns the token to pass to [#complete].
@@ -139,13 +125,8 @@ final class PartitionCopy {
         return token == attempt && inFlight.remove(call);
     }
 
-    /// Returns the offset that the request for `call` fetches from, or deletes records up to.
     long offset(CopyCall call) {
-        return switch (state) {
-            case Checking _ -> state.check().offset();
-            case Skipping(_, var skip) -> skip.offset();
-            default -> state.transfer().offset(call);
-        };
+        return state.offset(call);
     }
 
     void onSourceStart(long offset) {
@@ -201,19 +182,14 @@ final class PartitionCopy {
 
     void onRedirected(CopyCall call) {
         fetchMode.onRedirected(call);
-        // The next fetches have no topic ID, so they need a recent proof that it is the same.
+        // The next fetches have no topic ID, so check that the topic has not been recreated.
         verify(state.leaders());
     }
 
     void onFetched(CopyCall call, Fetched fetched) {
         fetchMode.onFetched(call, fetched);
         try {
-            apply(
-                    switch (state) {
-                        case Checking _ -> state.check().onFetched(fetched);
-                        case Skipping(_, var skip) -> skip.onFetched(fetched, topic.mirror());
-                        default -> state.transfer().onFetched(fetched, topic.mirror());
-                    });
+            apply(state.onFetched(fetched, topic.mirror()));
         } catch (MalformedBatchException
                 | MalformedCompressionException
                 | DecompressionLimitException
@@ -225,10 +201,7 @@ final class PartitionCopy {
     }
 
     void onWritten() {
-        Outcome outcome =
-                state instanceof Skipping(_, var skip)
-                        ? skip.onWritten()
-                        : state.transfer().onWritten();
+        Outcome outcome = state.onWritten();
         onProgress();
         apply(outcome);
     }
@@ -250,7 +223,7 @@ final class PartitionCopy {
     }
 
     void onFailure(CopyCall call, String reason) {
-        // Records matter more than the log start and the lag, so copying continues without those.
+        // Copying continues if only the log start offset or the lag cannot be updated.
         if (call == CopyCall.TRIM && state instanceof Transferring) {
             state.transfer().onTrimEnded(reason);
         } else if (call == CopyCall.READ_END) {
@@ -343,12 +316,7 @@ final class PartitionCopy {
     /// Whether this partition is running an initial copy of many offsets, which makes other such
     /// copies wait ([FirstCopies]). False while an error blocks it, so that they can begin.
     boolean hasTurn() {
-        return obstacle == null
-                && switch (state) {
-                    case Transferring running -> running.transfer().hasTurn();
-                    case Active _ -> known.end() != 0 && known.isFarBehind(known.next());
-                    case WithoutLeaders _, Halted _ -> false;
-                };
+        return obstacle == null && state.hasTurn(known);
     }
 
     void admit() {
@@ -371,7 +339,7 @@ final class PartitionCopy {
                 caughtUpMs(),
                 transfer != null && transfer.isVerified(),
                 reason == null && transfer != null ? transfer.trimFailure() : reason,
-                reason == null && clock.monotonicMs() - known.sourceEndMs <= CURRENT_MS_MAX,
+                reason == null && known.isSourceEndRecent(clock.monotonicMs()),
                 skipped.count());
     }
 
@@ -411,11 +379,8 @@ final class PartitionCopy {
         return known.position;
     }
 
-    ByteBuf nextWrite() {
-        return (state instanceof Skipping(_, var skip)
-                        ? skip.nextWrite()
-                        : state.transfer().nextWrite())
-                .bytes();
+    RewrittenBatches nextWrite() {
+        return state.nextWrite();
     }
 
     int copiedEpoch() {

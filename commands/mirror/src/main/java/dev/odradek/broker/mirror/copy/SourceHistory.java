@@ -33,7 +33,7 @@ final class SourceHistory {
 
     SourceHistory(Clock clock) {
         this.clock = clock;
-        // The start of the wall clock, that is, never.
+        // The monotonic time of wall-clock time 0, which stands for "never".
         this.confirmedMs = clock.monotonicMs() - clock.wallMs();
     }
 

@@ -60,7 +60,7 @@ final class TargetExchange extends Exchange {
         var data = new PartitionProduceData().index(copy.id().partition());
         return call == CopyCall.PROBE
                 ? data.records(BufferedRecords.EMPTY)
-                : data.records(new BufferedRecords(copy.nextWrite()))
+                : data.records(new BufferedRecords(copy.nextWrite().bytes()))
                         .unknownTaggedFields(copy.position().fields());
     }
 
@@ -94,7 +94,7 @@ final class TargetExchange extends Exchange {
         } else if (call == CopyCall.PROBE) {
             copy.onProbed(position);
         } else {
-            recordBytes += copy.nextWrite().readableBytes();
+            recordBytes += copy.nextWrite().bytes().readableBytes();
             copy.onWritten();
         }
     }

@@ -23,8 +23,8 @@ final class Transfer {
     private final ArrayDeque<RewrittenBatches> unwritten = new ArrayDeque<>(UNWRITTEN_MAX);
     private long fetchOffset;
 
-    /// The offset before which the gaps in the fetched batches hide no tombstone that the copy
-    /// needs.
+    /// The offset up to which the fetched batches are known to lack no tombstone that the copy
+    /// needs. Later batches with gaps must pass [#checkGaps] before they are written.
     private long gapsCheckedEnd;
 
     /// Whether the source's leader has reported a high watermark that covers the copy.
@@ -142,8 +142,8 @@ final class Transfer {
 
     /// Decides whether the gaps in the batches before `fetchedEnd` may hide tombstones.
     ///
-    /// @param topic its configs were read after those batches were fetched, so it has any change
-    ///   under which the source has compacted them
+    /// @param topic has configs that were read after those batches were fetched, so they include
+    ///   any change under which the source has compacted the batches
     Outcome checkGaps(long fetchedEnd, CopiedTopic topic) {
         long sinceMs = Math.max(caughtUp.beganMs(), caughtUp.ms(topic.mirror()));
         if (topic.tombstones().mayHaveExpired(sinceMs, clock.wallMs())) {

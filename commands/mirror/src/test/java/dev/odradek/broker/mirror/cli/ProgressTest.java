@@ -74,7 +74,7 @@ class ProgressTest {
                 0,
                 Map.of(
                         new TopicPartition("orders", 0),
-                        new CopyProgress(position, sourceEnd, -1, true, null)),
+                        new CopyProgress(position, sourceEnd, -1, true, null, true, 0)),
                 Set.of());
     }
 }
