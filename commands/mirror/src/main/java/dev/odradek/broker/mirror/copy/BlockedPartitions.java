@@ -11,7 +11,8 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs why partitions are not copied. The size of a report does not depend on their number.
+/// Logs why partitions wait. The size of a report does not depend on their number. A halt is not
+/// included, because it is logged for its topic and never retried.
 final class BlockedPartitions {
     private static final Logger LOG = LoggerFactory.getLogger(BlockedPartitions.class);
 
@@ -56,7 +57,7 @@ final class BlockedPartitions {
         blockedSinceMs = new HashMap<>();
         var byReason = new LinkedHashMap<String, List<TopicPartition>>();
         for (PartitionCopy copy : partitions) {
-            if (copy.progress().obstacle() instanceof String reason) {
+            if (copy.haltReason() == null && copy.progress().obstacle() instanceof String reason) {
                 long sinceMs = earlier.getOrDefault(copy.id(), nowMs);
                 blockedSinceMs.put(copy.id(), sinceMs);
                 if (nowMs - sinceMs >= BLOCKED_MS_MIN) {

@@ -54,6 +54,15 @@ class BlockedPartitionsTest extends CopierFixture {
     }
 
     @Test
+    void announcesNoRetryOfAHaltedPartition() {
+        original.append("a");
+        start();
+        original.truncate(0).append("x");
+        assertHalts("truncated", "0=a");
+        assertThat(log.lines()).isEmpty();
+    }
+
+    @Test
     void lagBecomesUnknownWhileTheSourceDoesNotRespond() {
         RecordCopier copier = start();
         source.stalledBroker = 0;
