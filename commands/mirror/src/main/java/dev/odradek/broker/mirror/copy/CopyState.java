@@ -39,7 +39,7 @@ sealed interface CopyState {
         };
     }
 
-    default Outcome onFetched(Fetched fetched, TopicMirror mirror) {
+    default StepResult onFetched(Fetched fetched, TopicMirror mirror) {
         return switch (this) {
             case Checking _ -> check().onFetched(fetched);
             case Skipping _ -> skip().onFetched(fetched, mirror);
@@ -51,7 +51,7 @@ sealed interface CopyState {
         return this instanceof Skipping ? skip().nextWrite() : transfer().nextWrite();
     }
 
-    default Outcome onWritten() {
+    default StepResult onWritten() {
         return this instanceof Skipping ? skip().onWritten() : transfer().onWritten();
     }
 

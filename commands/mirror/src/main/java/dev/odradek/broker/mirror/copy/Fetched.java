@@ -40,14 +40,14 @@ record Fetched(
     /// or remote store causes the same empty responses as a log whose last records were compacted
     /// away. ListOffsets cannot tell them apart either: a search by timestamp misses records that
     /// are out of order, and Kafka ends it at the first empty segment.
-    Outcome withoutBatch(long offset) {
+    StepResult withoutBatch(long offset) {
         return isWithheldAgain()
-                ? new Outcome.Wait(
+                ? new StepResult.Wait(
                         ("The source returns no records for offset %s, although the partition ends at %s. "
                                         + "Either its storage is slow, or compaction has removed the last records. "
                                         + "If it has, write one record to the partition, such as a tombstone for an unused key")
                                 .formatted(offset, highWatermark))
-                : Outcome.UNFINISHED;
+                : StepResult.UNFINISHED;
     }
 
     /// Returns null if there is no complete batch.

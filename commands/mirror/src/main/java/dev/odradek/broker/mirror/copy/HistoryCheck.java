@@ -88,28 +88,28 @@ final class HistoryCheck {
     }
 
     /// Skips the first two steps, for a copy whose offsets are current.
-    Outcome beginAtCopyEnd() {
+    StepResult beginAtCopyEnd() {
         Invariant.check(step instanceof ReadingStart, "a check begins in %s", step);
         step = new Probing(false);
         return onCopyEnd();
     }
 
     /// @param leaderEpoch the epoch under which the source's leader has reported its log start
-    Outcome onSourceStart(int leaderEpoch) {
+    StepResult onSourceStart(int leaderEpoch) {
         Invariant.check(step instanceof ReadingStart, "the log start is read in %s", step);
         return history.onLeaderEpoch(leaderEpoch) || topic.hasSourceId()
                 ? continueWith(new Probing(history.isUninterrupted()))
                 : history.onLowerEpoch(leaderEpoch);
     }
 
-    Outcome onCopyEnd() {
+    StepResult onCopyEnd() {
         if (!(step instanceof Probing(boolean isStartTrusted))) {
             throw unexpected("the copy is probed");
         }
         return known.end() == 0 ? checkTopic() : continueWith(new ReadingTail(isStartTrusted));
     }
 
-    Outcome onFetched(Fetched fetched) {
+    StepResult onFetched(Fetched fetched) {
         if (step instanceof ReadingTail(boolean isStartTrusted)) {
             return readTail(fetched, isStartTrusted);
         }
@@ -121,13 +121,13 @@ final class HistoryCheck {
             case DatingStart(var tail) -> dateStart(tail, fetched);
             case CheckingEnd _ -> {
                 history.resetGrace();
-                yield new Outcome.Retry(Fetched.notCommitted(known.next()));
+                yield new StepResult.Retry(Fetched.notCommitted(known.next()));
             }
             default -> throw unexpected("records are fetched");
         };
     }
 
-    private Outcome readTail(Fetched fetched, boolean isStartTrusted) {
+    private StepResult readTail(Fetched fetched, boolean isStartTrusted) {
         known.isSkipUnfinished =
                 fetched.firstBatch() instanceof RecordBatchView batch
                         && RewrittenBatches.isOwnAbort(batch);
@@ -144,7 +144,7 @@ final class HistoryCheck {
             known.targetStart = fetched.logStart();
             tail = BatchFingerprint.UNREAD;
         } else {
-            return Outcome.UNFINISHED;
+            return StepResult.UNFINISHED;
         }
         if (known.isOvertaken()) {
             return topic.hasSourceId() || isStartTrusted || isExpendable(tail)
@@ -167,7 +167,7 @@ final class HistoryCheck {
 
     /// Accepts a source without a topic ID if its first batch is newer than the copy, but older
     /// than the time at which the topic was last seen. A recreated topic has only later batches.
-    private Outcome dateStart(BatchFingerprint tail, Fetched fetched) {
+    private StepResult dateStart(BatchFingerprint tail, Fetched fetched) {
         RecordBatchView first = fetched.firstBatch();
         if (first == null && fetched.highWatermark() > known.sourceStart) {
             return fetched.withoutBatch(known.sourceStart);
@@ -176,28 +176,28 @@ final class HistoryCheck {
                         && first.maxTimestamp() > tail.timestampMs()
                         && first.maxTimestamp() < history.lastSeenMs(topic.mirror())
                 ? pass()
-                : Outcome.halt(
+                : StepResult.halt(
                         "offsets %s to %s were deleted on the source before they were copied, and without a topic ID it may be a recreated topic",
                         known.end(), known.sourceStart - 1);
     }
 
     /// @param epochEnd where the last copied epoch ends on the source, or -1 if that is unknown
-    Outcome onEpochEnd(long epochEnd) {
+    StepResult onEpochEnd(long epochEnd) {
         if (!(step instanceof CheckingEpoch(var tail))) {
             throw unexpected("an epoch is checked");
         }
         return history.isTruncated(epochEnd)
-                ? Outcome.halt(
+                ? StepResult.halt(
                         "the source was truncated to offset %s, but the copy ends at offset %s",
                         epochEnd, known.end())
                 : beginComparison(tail);
     }
 
-    private Outcome beginComparison(BatchFingerprint tail) {
+    private StepResult beginComparison(BatchFingerprint tail) {
         return known.sourceStart < known.end() ? continueWith(new Comparing(tail)) : checkTopic();
     }
 
-    private Outcome compare(BatchFingerprint tail, Fetched fetched) {
+    private StepResult compare(BatchFingerprint tail, Fetched fetched) {
         RecordBatchView batch = fetched.firstBatch();
         if (batch == null) {
             return fetched.highWatermark() < known.end()
@@ -209,12 +209,12 @@ final class HistoryCheck {
                         RewrittenBatches.rewrite(
                                 batch.slice(), 0, fetched.leaderEpoch(), topic.mirror()));
         if (tail.contradicts(batch, first.bytes(), known.end(), topic.isCompacted())) {
-            return Outcome.halt(
+            return StepResult.halt(
                     "the source's records before offset %s differ from the copy", known.end());
         }
         if (first.end() == known.end()) {
             if (tail.equals(BatchFingerprint.UNREAD)) {
-                return Outcome.retry(
+                return StepResult.retry(
                         "The target returns no records for offset %s, although the source has some",
                         offset());
             }
@@ -226,26 +226,27 @@ final class HistoryCheck {
 
     /// Checks the topic ID last. If it is still the same, all earlier responses were about the
     /// copied topic, although their requests had only its name.
-    private Outcome checkTopic() {
+    private StepResult checkTopic() {
         return topic.hasSourceId() ? continueWith(new CheckingTopic()) : pass();
     }
 
-    Outcome onTopicId(Uuid topicId) {
+    StepResult onTopicId(Uuid topicId) {
         Invariant.check(step instanceof CheckingTopic, "the topic ID is read in %s", step);
         // One broker may have stale metadata, so SourceIdentity halts the mirror only if all agree.
         return topicId.equals(topic.mirror().sourceTopicId())
                 ? pass()
-                : Outcome.retry("The source's leader has another topic of that name: %s", topicId);
+                : StepResult.retry(
+                        "The source's leader has another topic of that name: %s", topicId);
     }
 
-    private Outcome pass() {
+    private StepResult pass() {
         history.onVerified(sentMs);
-        return Outcome.FINISHED;
+        return StepResult.FINISHED;
     }
 
-    private Outcome continueWith(Step next) {
+    private StepResult continueWith(Step next) {
         step = next;
-        return Outcome.UNFINISHED;
+        return StepResult.UNFINISHED;
     }
 
     private BrokenInvariantException unexpected(String event) {

@@ -64,7 +64,7 @@ final class LogStartSkip {
         return step instanceof ReadingAhead ahead ? ahead.offset() : known.end();
     }
 
-    Outcome onProducers(List<ProducerState> producers) {
+    StepResult onProducers(List<ProducerState> producers) {
         Invariant.check(step instanceof ListingTransactions, "producers are listed in %s", step);
         var open = new TreeMap<Long, ProducerState>();
         for (ProducerState producer : producers) {
@@ -75,17 +75,17 @@ final class LogStartSkip {
         return abort(open, known.sourceStart);
     }
 
-    Outcome onFetched(Fetched fetched, TopicMirror mirror) {
+    StepResult onFetched(Fetched fetched, TopicMirror mirror) {
         if (!(step instanceof ReadingAhead(var open, long offset))) {
             throw unexpected("records are fetched");
         }
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-            return Outcome.VERIFY_AGAIN;
+            return StepResult.VERIFY_AGAIN;
         }
         if (fetched.firstBatch() == null) {
             return offset < fetched.highWatermark()
                     ? fetched.withoutBatch(offset)
-                    : new Outcome.Wait(
+                    : new StepResult.Wait(
                             "The source has deleted records of transactions that are still open there. Copying continues when they end");
         }
         long next = offset;
@@ -98,7 +98,7 @@ final class LogStartSkip {
         return abort(open, next);
     }
 
-    private Outcome abort(SortedMap<Long, ProducerState> open, long readOffset) {
+    private StepResult abort(SortedMap<Long, ProducerState> open, long readOffset) {
         if (open.size() > known.sourceStart - known.end()) {
             return continueWith(new ReadingAhead(open, readOffset));
         }
@@ -107,19 +107,19 @@ final class LogStartSkip {
                 : continueWith(new Aborting(RewrittenBatches.aborts(known.end(), open.values())));
     }
 
-    private Outcome clear() {
+    private StepResult clear() {
         return known.hasRecords() ? continueWith(new Clearing()) : fill();
     }
 
-    Outcome onCleared() {
+    StepResult onCleared() {
         Invariant.check(step instanceof Clearing, "records are deleted in %s", step);
         return fill();
     }
 
-    private Outcome fill() {
+    private StepResult fill() {
         return known.end() < known.sourceStart
                 ? continueWith(new Filling(RewrittenBatches.gapUntil(known.sourceStart)))
-                : Outcome.FINISHED;
+                : StepResult.FINISHED;
     }
 
     RewrittenBatches nextWrite() {
@@ -130,14 +130,14 @@ final class LogStartSkip {
         };
     }
 
-    Outcome onWritten() {
+    StepResult onWritten() {
         known.onWritten(nextWrite().end());
-        return step instanceof Aborting ? clear() : Outcome.FINISHED;
+        return step instanceof Aborting ? clear() : StepResult.FINISHED;
     }
 
-    private Outcome continueWith(Step next) {
+    private StepResult continueWith(Step next) {
         step = next;
-        return Outcome.UNFINISHED;
+        return StepResult.UNFINISHED;
     }
 
     private BrokenInvariantException unexpected(String event) {

@@ -46,7 +46,7 @@ final class PartitionCopy {
     private final ExponentialBackoff backoff = new ExponentialBackoff(100, 3_000);
     private final KnownOffsets known = new KnownOffsets();
     private final FetchMode fetchMode = new FetchMode();
-    private final SkippedRecords skipped = new SkippedRecords();
+    private final SkipReport skipped = new SkipReport();
     private final CatchUpTime caughtUp;
     private final SourceHistory history;
     private CopyState state = new WithoutLeaders();
@@ -201,7 +201,7 @@ final class PartitionCopy {
     }
 
     void onWritten() {
-        Outcome outcome = state.onWritten();
+        StepResult outcome = state.onWritten();
         onProgress();
         apply(outcome);
     }
@@ -233,13 +233,13 @@ final class PartitionCopy {
         }
     }
 
-    private void apply(Outcome outcome) {
+    private void apply(StepResult outcome) {
         switch (outcome) {
-            case Outcome.Unfinished _ -> {}
-            case Outcome.Finished _ -> finish();
-            case Outcome.Wait(var reason) -> obstacle = reason;
-            case Outcome.Retry(var reason) -> retry(reason);
-            case Outcome.Halt(var reason) -> abandon("Partition %s: %s".formatted(id, reason));
+            case StepResult.Unfinished _ -> {}
+            case StepResult.Finished _ -> finish();
+            case StepResult.Wait(var reason) -> obstacle = reason;
+            case StepResult.Retry(var reason) -> retry(reason);
+            case StepResult.Halt(var reason) -> abandon("Partition %s: %s".formatted(id, reason));
         }
         if (state instanceof Copying(var leaders, var transfer)) {
             if (transfer.needsTurn()) {

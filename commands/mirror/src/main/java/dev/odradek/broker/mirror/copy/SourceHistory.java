@@ -58,20 +58,20 @@ final class SourceHistory {
 
     /// Handles a source that lacks `offset`. If retention has deleted it, the retry finds a new log
     /// start offset, which resets the grace period.
-    Outcome onOutOfRange(long offset, long copiedEnd) {
+    StepResult onOutOfRange(long offset, long copiedEnd) {
         return hasGraceEnded()
-                ? Outcome.halt(
+                ? StepResult.halt(
                         "the source is shorter than the copy, which ends at offset %s", copiedEnd)
-                : Outcome.retry("The source does not have offset %s", offset);
+                : StepResult.retry("The source does not have offset %s", offset);
     }
 
     /// Handles a source whose leader has a lower epoch than before.
-    Outcome onLowerEpoch(int epoch) {
+    StepResult onLowerEpoch(int epoch) {
         return hasGraceEnded()
-                ? Outcome.halt(
+                ? StepResult.halt(
                         "the source topic was recreated: its leader epoch has fallen from %s to %s",
                         highestEpoch, epoch)
-                : Outcome.retry(
+                : StepResult.retry(
                         "The source's leader epoch has fallen from %s to %s", highestEpoch, epoch);
     }
 

@@ -77,9 +77,9 @@ final class Transfer {
         return call == CopyCall.TRIM ? known.sourceStart : fetchOffset;
     }
 
-    /// Handles the response to a fetch of new records. It is [Outcome#FINISHED] if the copy ends
+    /// Handles the response to a fetch of new records. It is [StepResult#FINISHED] if the copy ends
     /// where the source does.
-    Outcome onFetched(Fetched fetched, TopicMirror mirror) {
+    StepResult onFetched(Fetched fetched, TopicMirror mirror) {
         Invariant.check(
                 unwritten.size() < UNWRITTEN_MAX && !isLastSuspect,
                 "records are fetched without room for them");
@@ -90,7 +90,7 @@ final class Transfer {
         if (fetched.highWatermark() < fetchOffset) {
             // Keep the fetched batches and wait: a new leader's high watermark can be lower than
             // what was already fetched, until its followers have fetched from it.
-            return new Outcome.Wait(Fetched.notCommitted(fetchOffset));
+            return new StepResult.Wait(Fetched.notCommitted(fetchOffset));
         }
         if (known.firstEnd < 0 || isUntouched()) {
             known.firstEnd = fetched.highWatermark();
@@ -98,12 +98,12 @@ final class Transfer {
         isConfirmed = true;
         if (needsTurn()) {
             onSourceEnd(known.firstEnd);
-            return Outcome.UNFINISHED;
+            return StepResult.UNFINISHED;
         }
         RewrittenBatches batches = newBatches(fetched, mirror);
         if (batches == null && !isSameTopic && fetched.logStart() > known.sourceStart) {
             // The log start offset of a recreated topic must not delete records of the copy.
-            return Outcome.VERIFY_AGAIN;
+            return StepResult.VERIFY_AGAIN;
         }
         if (Math.max(known.targetStart, known.sourceStart) >= fetchOffset) {
             // The copy keeps no earlier record that a missed tombstone could have deleted.
@@ -119,7 +119,7 @@ final class Transfer {
         onSourceEnd(Math.max(fetched.highWatermark(), fetchOffset));
         caughtUp.onSourceEnd(known.sourceEnd, fetched.sentMs());
         return known.end() == known.sourceEnd
-                ? Outcome.FINISHED
+                ? StepResult.FINISHED
                 : fetched.withoutBatch(fetchOffset);
     }
 
@@ -144,15 +144,15 @@ final class Transfer {
     ///
     /// @param topic has configs that were read after those batches were fetched, so they include
     ///   any change under which the source has compacted the batches
-    Outcome checkGaps(long fetchedEnd, CopiedTopic topic) {
+    StepResult checkGaps(long fetchedEnd, CopiedTopic topic) {
         long sinceMs = Math.max(caughtUp.beganMs(), caughtUp.ms(topic.mirror()));
         if (topic.tombstones().mayHaveExpired(sinceMs, clock.wallMs())) {
-            return Outcome.halt(
+            return StepResult.halt(
                     "the source was compacted while the copy was more than delete.retention.ms (%s) behind, so tombstones may be missing",
                     topic.tombstones().shortestMs(sinceMs));
         }
         gapsCheckedEnd = Math.max(gapsCheckedEnd, fetchedEnd);
-        return Outcome.UNFINISHED;
+        return StepResult.UNFINISHED;
     }
 
     private boolean hasUncheckedGaps(RewrittenBatches batches) {
@@ -187,13 +187,13 @@ final class Transfer {
         return unwritten.element();
     }
 
-    Outcome onWritten() {
+    StepResult onWritten() {
         RewrittenBatches written = unwritten.remove();
         known.onWritten(written.end());
         caughtUp.onWritten();
         history.onCopied(written.sourceEpoch(), written.end());
         postponeProbe();
-        return Outcome.UNFINISHED;
+        return StepResult.UNFINISHED;
     }
 
     void postponeProbe() {

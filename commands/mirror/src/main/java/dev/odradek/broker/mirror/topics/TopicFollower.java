@@ -208,7 +208,7 @@ public final class TopicFollower implements AutoCloseable {
                 } else {
                     changes.obstacles.put(
                             name,
-                            "It has no mirror. Copy it with 'run', or exclude it from --topics");
+                            "It has no mirror. Copy it with 'run', or add it to --exclude-topics");
                 }
             }
         }

@@ -19,7 +19,7 @@ class LogStartSkipTest extends CopierFixture {
         useTopicId();
         source.fetchVersionMax = fetchVersionMax;
         copyAndFallBehind();
-        try (var log = new CapturedLog(SkippedRecords.class.getName(), Level.WARNING)) {
+        try (var log = new CapturedLog(SkipReport.class.getName(), Level.WARNING)) {
             assertSkips(2);
             assertThat(log.lines())
                     .singleElement()

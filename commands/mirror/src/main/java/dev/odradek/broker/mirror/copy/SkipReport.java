@@ -5,8 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Counts and logs the offsets of a partition that the source deleted before they were copied.
-final class SkippedRecords {
-    private static final Logger LOG = LoggerFactory.getLogger(SkippedRecords.class);
+final class SkipReport {
+    private static final Logger LOG = LoggerFactory.getLogger(SkipReport.class);
 
     private long count;
     private long countedEnd;
