@@ -112,6 +112,9 @@ public final class MirroredPartition {
                     log.highWatermark(),
                     batch -> onCommitted(batch, log.logStartOffset()));
         }
+        if (start == end) {
+            continuedAt = end;
+        }
     }
 
     /// Checks that a recreated topic deletes no records that were copied from its predecessor.
