@@ -176,9 +176,7 @@ final class HistoryCheck {
                         && first.maxTimestamp() > tail.timestampMs()
                         && first.maxTimestamp() < history.lastSeenMs(topic.mirror())
                 ? pass()
-                : StepResult.halt(
-                        "offsets %s to %s were deleted on the source before they were copied, and without a topic ID it may be a recreated topic",
-                        known.end(), known.sourceStart - 1);
+                : history.onOvertaken(known.position, known.sourceStart);
     }
 
     /// @param epochEnd where the last copied epoch ends on the source, or -1 if that is unknown

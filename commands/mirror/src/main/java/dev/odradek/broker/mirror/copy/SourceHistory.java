@@ -2,6 +2,7 @@ package dev.odradek.broker.mirror.copy;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.metadata.TopicMirror;
+import dev.odradek.wire.CopyWrite;
 import org.jspecify.annotations.Nullable;
 
 /// The observations of a source partition with which a copier detects that its history has changed.
@@ -22,6 +23,10 @@ final class SourceHistory {
     private @Nullable LeaderRoute leader;
     private long shortSinceMs = NEVER;
     private int highestEpoch = -1;
+
+    // The end of the copy that the source's log start has passed, and when that was first seen.
+    private @Nullable CopyWrite overtaken;
+    private long overtakenSinceMs;
 
     /// The monotonic time at which the source last had the copied topic for certain.
     private long confirmedMs;
@@ -73,6 +78,22 @@ final class SourceHistory {
                         highestEpoch, epoch)
                 : StepResult.retry(
                         "The source's leader epoch has fallen from %s to %s", highestEpoch, epoch);
+    }
+
+    /// Handles a source that starts after the copy's end, and may be a recreated topic. A deposed
+    /// leader of the target reports such an old end too, so it must stay the same for a while.
+    StepResult onOvertaken(CopyWrite copyEnd, long sourceStart) {
+        if (!copyEnd.equals(overtaken)) {
+            overtaken = copyEnd;
+            overtakenSinceMs = clock.monotonicMs();
+        }
+        return clock.monotonicMs() - overtakenSinceMs < SHORT_SOURCE_GRACE_MS
+                ? StepResult.retry(
+                        "The source has deleted offset %s before it was copied",
+                        copyEnd.endOffset())
+                : StepResult.halt(
+                        "offsets %s to %s were deleted on the source before they were copied, and without a topic ID it may be a recreated topic",
+                        copyEnd.endOffset(), sourceStart - 1);
     }
 
     private boolean hasGraceEnded() {

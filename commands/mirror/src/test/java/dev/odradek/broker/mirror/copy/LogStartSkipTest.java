@@ -122,6 +122,16 @@ class LogStartSkipTest extends CopierFixture {
     }
 
     @Test
+    void doesNotHaltAtOnceBecauseTheTargetsLeaderMayBeDeposed() {
+        copyAndFallBehind();
+        original.start = original.end;
+        start();
+        tasks.runForMs(SourceHistory.SHORT_SOURCE_GRACE_MS / 2);
+        assertThat(halts).isEmpty();
+        assertThat(copy.records()).containsExactly("0=a");
+    }
+
+    @Test
     void haltsWithoutATopicIdIfTheFirstBatchIsNotNewerThanTheCopy() {
         original.append("a");
         pause(start());
