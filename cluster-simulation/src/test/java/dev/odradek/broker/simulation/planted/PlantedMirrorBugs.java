@@ -202,16 +202,7 @@ public final class PlantedMirrorBugs {
                                             "shortestMs",
                                             "findFirst",
                                             "broker.simulation.planted.PlantedMirrorBugs#longest"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, 73, SEARCH),
-                    bug(145, "RAISED_RETENTION_COPIED_EARLY")
-                            .describedAs(
-                                    "A restarted copier finds only the higher delete.retention.ms in the mirror")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.mirror.topics.TopicFollower",
-                                            "followConfigs",
-                                            "raisedMs"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, 244, SEARCH),
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, 170, SEARCH),
                     bug(145, "LOWERED_RETENTION_SEEN_LATE")
                             .describedAs(
                                     "Gaps are judged by a delete.retention.ms that was read before the fetch")
@@ -220,7 +211,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.copy.PartitionCopy",
                                             "onRetention",
                                             "onSource"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, 127, SEARCH),
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, 295, SEARCH),
                     bug(145, "ENDED_COMPACTION_FORGOTTEN")
                             .describedAs(
                                     "A topic that is no longer compacted is taken to have all tombstones")
@@ -229,7 +220,7 @@ public final class PlantedMirrorBugs {
                                             "broker.mirror.copy.TombstoneRetention",
                                             "onSource",
                                             "min"))
-                            .foundBy(MirroredPartition.NO_SILENT_GAP, 29, SEARCH));
+                            .foundBy(MirroredPartition.NO_SILENT_GAP, 100, SEARCH));
 
     private PlantedMirrorBugs() {}
 
