@@ -156,7 +156,7 @@ public final class MirrorWorkload implements Workload {
             if (random.nextBoolean()) {
                 firstTopic =
                         mirrors.keySet().stream()
-                                .filter(topic -> !source.mayHalt(topic))
+                                .filter(topic -> !source.mayDiffer(topic))
                                 .findFirst()
                                 .orElse(null);
             }
@@ -176,7 +176,7 @@ public final class MirrorWorkload implements Workload {
                             .filter(topic ->
                                     !isPlanned
                                             || halted.contains(topic)
-                                            || (source.mayHalt(topic)
+                                            || (source.mayDiffer(topic)
                                                     && stops >= PLANNED_STOPS_MAX))
                             .toList();
             abandoned.addAll(forced);

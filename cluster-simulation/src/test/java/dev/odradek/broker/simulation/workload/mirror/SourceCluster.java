@@ -106,6 +106,12 @@ final class SourceCluster {
         return faults.hasCauseToHalt() && topic.equals(FRAGILE);
     }
 
+    /// Whether a planned stop may rightly find a difference. After compaction has ended, the
+    /// records that only the target had removed are one.
+    boolean mayDiffer(String topic) {
+        return mayHalt(topic) || (faults.hasEndedCompaction() && topic.equals(FRAGILE));
+    }
+
     /// Returns the highest log start offset that any partition of this name has had.
     long highestStart(TopicPartition name) {
         return starts.containsKey(name) ? starts.get(name).last() : 0;

@@ -28,6 +28,7 @@ final class SourceFaults {
     private final SimCluster target;
     private final SplittableRandom random;
     private boolean hasCauseToHalt;
+    private boolean hasEndedCompaction;
     private long refillAtMs = Long.MIN_VALUE;
 
     /// Whether [SourceCluster#FRAGILE] has begun to remove tombstones sooner. It then never returns
@@ -42,6 +43,10 @@ final class SourceFaults {
 
     boolean hasCauseToHalt() {
         return hasCauseToHalt;
+    }
+
+    boolean hasEndedCompaction() {
+        return hasEndedCompaction;
     }
 
     /// Whether the topic was just recreated, and must still stay empty.
@@ -150,6 +155,7 @@ final class SourceFaults {
         if (random.nextBoolean()) {
             configure(topic, topic.isCompacted(), DEFAULT_TOMBSTONE_MS);
         } else {
+            hasEndedCompaction |= topic.isCompacted();
             configure(topic, false, topic.tombstoneMs());
         }
     }
