@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.mirror.cluster.DrainingLoop;
 import dev.odradek.broker.mirror.cluster.ModelCluster;
 import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.StubbedClusters;

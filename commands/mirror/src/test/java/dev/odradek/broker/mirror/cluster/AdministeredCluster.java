@@ -1,7 +1,6 @@
 package dev.odradek.broker.mirror.cluster;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.node.NodeReportTag;
 import dev.odradek.broker.peer.PeerChannel;
@@ -103,7 +102,7 @@ public final class AdministeredCluster {
 
     /// Returns a client that completes each call before the calling thread waits for it.
     public RemoteCluster connectBlocking() {
-        return connect(new DrainingLoop(loop));
+        return connect(new DrainingLoop(loop, 600_000));
     }
 
     /// Returns null for a request that the model handles.
@@ -259,37 +258,6 @@ public final class AdministeredCluster {
         @Override
         public TaskQueue loop() {
             return loop;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private record DrainingLoop(VirtualLoop loop) implements TaskQueue {
-        @Override
-        public void execute(Runnable task) {
-            loop.execute(task);
-            loop.runFor(600_000);
-        }
-
-        @Override
-        public boolean offer(Runnable task) {
-            return loop.offer(task);
-        }
-
-        @Override
-        public ScheduledTask schedule(long delayMs, Runnable task) {
-            return loop.schedule(delayMs, task);
-        }
-
-        @Override
-        public String name() {
-            return loop.name();
-        }
-
-        @Override
-        public boolean isOwner() {
-            return true;
         }
 
         @Override

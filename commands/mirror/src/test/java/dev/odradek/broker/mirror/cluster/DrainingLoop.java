@@ -1,13 +1,12 @@
-package dev.odradek.broker.mirror.cli;
+package dev.odradek.broker.mirror.cluster;
 
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.mirror.cluster.VirtualLoop;
 
 /// Completes each call on the caller's thread, before that thread waits for it.
 ///
 /// @param callMs the virtual time that passes in each call
-record DrainingLoop(VirtualLoop loop, long callMs) implements TaskQueue {
+public record DrainingLoop(VirtualLoop loop, long callMs) implements TaskQueue {
     @Override
     public void execute(Runnable task) {
         loop.execute(task);
