@@ -87,11 +87,16 @@ final class DescribeCommand {
                         "Topic ",
                         name,
                         " is a mirror of another cluster, " + mirror.sourceClusterId());
-            } else if (topic == null || !(id.equals(Uuid.ZERO) || id.equals(topic.id()))) {
+            } else if (topic == null) {
                 obstacles.add(
                         "Topic ",
                         name,
                         " was deleted in the source, or the user may not describe it");
+            } else if (!id.equals(Uuid.ZERO) && !id.equals(topic.id())) {
+                obstacles.add(
+                        "Topic ",
+                        name,
+                        " was deleted and created again in the source, so the mirror is a copy of the old topic");
             } else {
                 names.add(name);
             }
@@ -114,6 +119,13 @@ final class DescribeCommand {
             if (copied.get(partition) instanceof Long position
                     && sourceEnds.get(partition) instanceof Long end) {
                 long next = Math.max(position, starts.getOrDefault(partition, 0L));
+                // A new mirror is at offset 0, and has missed nothing.
+                if (position > 0 && position < next) {
+                    obstacles.add(
+                            "The source has deleted records of ",
+                            partition,
+                            " before they were copied. The lag omits them");
+                }
                 if (next < end) {
                     lagging.put(partition, next);
                 } else if (next == end) {

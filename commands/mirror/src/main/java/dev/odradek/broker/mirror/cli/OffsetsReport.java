@@ -17,7 +17,9 @@ import dev.odradek.broker.mirror.topics.UnfinishedTransaction;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.OffsetsCopy;
 import dev.odradek.wire.TopicPartition;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,6 +39,12 @@ final class OffsetsReport {
 
     /// The time that a copier needs for its first offsets, after it has created a small mirror.
     private static final long FIRST_COPY_MS = 30_000;
+
+    // These complete "Group NAME waits for" if the described topics show no cause.
+    private static final String WORKING_COPIER =
+            "the copier, which skips groups that 'run' does not select, and those with members in the target";
+    private static final String STALLED_COPIER =
+            "the copier. Check that one runs, and read its log: any topic that it copies can hold back all groups";
 
     private final BlockingCluster source;
     private final BlockingCluster target;
@@ -94,9 +102,12 @@ final class OffsetsReport {
                             .formatted(ageMaxMs / 1000));
         }
         if (!groupsBehind.isEmpty()) {
-            String reason = " is behind in the target, and waits for " + slowest(sourceEnds);
+            Optional<String> slowest = slowest(sourceEnds);
+            String cause = stale.isEmpty() ? WORKING_COPIER : STALLED_COPIER;
             try {
-                explainHoldups(mirrors);
+                if (explainHoldups(mirrors)) {
+                    cause = "the topics or transactions that hold back all groups";
+                }
             } catch (CompletionException e) {
                 // Listing transactions needs the permission READ, which a monitoring user may lack.
                 obstacles.add(MirrorException.reason(e));
@@ -104,6 +115,7 @@ final class OffsetsReport {
             if (!stale.isEmpty()) {
                 explainUnmirrored(topics);
             }
+            String reason = " is behind in the target, and waits for " + slowest.orElse(cause);
             groupsBehind.forEach(group -> obstacles.add("Group ", group, reason));
         }
         return stale.isEmpty();
@@ -192,7 +204,8 @@ final class OffsetsReport {
                         && clock.wallMs() - mirror.createdMs() > FIRST_COPY_MS);
     }
 
-    private void explainHoldups(Map<String, TopicMirror> mirrors) {
+    /// Returns whether any of these mirrors still holds back the offsets.
+    private boolean explainHoldups(Map<String, TopicMirror> mirrors) {
         Waivers waivers =
                 target.call(remote -> Waivers.read(remote).exceptionally(_ -> Waivers.NONE));
         Holdups holdups =
@@ -206,16 +219,21 @@ final class OffsetsReport {
                                             + Waivers.adviceForTopic("TOPIC");
                     obstacles.add("Topic ", topic, " " + Holdups.condition(stage) + ", " + effect);
                 });
-        holdups.transactions().stream()
-                .filter(open -> !waivers.covers(open))
-                .map(UnfinishedTransaction::partition)
-                .distinct()
-                .forEach(partition ->
-                        obstacles.add(
-                                "An open transaction in ",
-                                partition,
-                                " holds back the offsets of all groups. "
-                                        + Waivers.adviceForTransaction("TOPIC")));
+        List<TopicPartition> unstable =
+                holdups.transactions().stream()
+                        .filter(open -> !waivers.covers(open))
+                        .map(UnfinishedTransaction::partition)
+                        .distinct()
+                        .toList();
+        unstable.forEach(partition ->
+                obstacles.add(
+                        "An open transaction in ",
+                        partition,
+                        " holds back the offsets of all groups. "
+                                + Waivers.adviceForTransaction("TOPIC")));
+        return !unstable.isEmpty()
+                || holdups.topics().entrySet().stream()
+                        .anyMatch(each -> !waivers.covers(each.getKey(), each.getValue()));
     }
 
     private void explainUnmirrored(Selection topics) {
@@ -231,7 +249,7 @@ final class OffsetsReport {
     }
 
     /// Names the partition whose last stable offset is furthest from the source's end.
-    private String slowest(Map<TopicPartition, Long> sourceEnds) {
+    private Optional<String> slowest(Map<TopicPartition, Long> sourceEnds) {
         var gaps = new TreeMap<>(sourceEnds);
         var stable =
                 target.call(remote -> LogOffset.LAST_STABLE.read(remote, gaps.keySet())).values();
@@ -239,7 +257,6 @@ final class OffsetsReport {
         return gaps.entrySet().stream()
                 .filter(gap -> gap.getValue() > 0)
                 .max(Map.Entry.comparingByValue())
-                .map(gap -> "the records or open transactions of " + gap.getKey())
-                .orElse("the copier, which skips groups with members in the target");
+                .map(gap -> "the records or open transactions of " + gap.getKey());
     }
 }

@@ -47,7 +47,9 @@ record StopCommand(@Nullable BlockingCluster source, BlockingCluster target, Out
                     json -> json.field("topic", topic));
         }
         if (result.topics().isEmpty()) {
-            output.warning("The target has no mirror that matches " + options.topics());
+            output.warning(
+                    "No mirror was left to stop: the target's topics that match %s were already writable"
+                            .formatted(options.topics()));
         }
         return true;
     }

@@ -71,6 +71,30 @@ class StandbyCommandsTest {
         recordCopy(5_000, "");
         readOn();
         assertThat(describe()).isTrue();
+        assertThat(output()).contains("skips groups that 'run' does not select");
+    }
+
+    @Test
+    void describePointsToTheCopierIfItFindsNoCauseOfOldOffsets() {
+        recordCopy(HOUR_MS, "");
+        readOn();
+        assertThat(describe()).isFalse();
+        assertThat(output()).contains("waits for the copier. Check that one runs");
+    }
+
+    @Test
+    void describeTellsARecreatedTopicFromADeletedOne() {
+        store(TopicMirror.copying(source.id, new Uuid(7, 7), -1, 0, 1));
+        assertThat(describe()).isFalse();
+        assertThat(output()).contains("orders was deleted and created again in the source");
+    }
+
+    @Test
+    void describeNamesRecordsThatExpiredBeforeTheirCopy() {
+        original.start = 15;
+        original.end = 15;
+        describe();
+        assertThat(output()).contains("deleted records of orders-0 before they were copied");
     }
 
     @Test
@@ -178,7 +202,11 @@ class StandbyCommandsTest {
         store(mirror.halted("a gap"));
         readOn();
         describe();
-        assertThat(output()).contains("orders is halted, and holds back", "unblock-groups");
+        assertThat(output())
+                .contains(
+                        "orders is halted, and holds back",
+                        "unblock-groups",
+                        "waits for the topics or transactions");
 
         unblock("orders");
         assertThat(output()).contains("no longer wait for topic orders", "may skip input");
@@ -222,6 +250,13 @@ class StandbyCommandsTest {
         assertThat(output())
                 .contains(
                         "{\"type\":\"warning\",\"subject\":\"group\",\"name\":\"shop\",\"partitions\":[\"orders-0\"],");
+    }
+
+    @Test
+    void aRepeatedStopSaysThatTheTopicsWereAlreadyWritable() throws Exception {
+        stop(text, "--now");
+        stop(text, "--now");
+        assertThat(output()).contains("topics that match .* were already writable");
     }
 
     private void store(TopicMirror state) {
