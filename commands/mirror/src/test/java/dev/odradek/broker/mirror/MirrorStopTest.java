@@ -108,7 +108,9 @@ class MirrorStopTest extends TwoClusters {
         assertThat(stopAsPlanned().warnings())
                 .singleElement()
                 .asString()
-                .contains("orders-0 starts at offset 5 on the target, but at 2");
+                .contains(
+                        "orders-0 starts at offset 5 on the target, but at 2",
+                        "the target lacks the records");
     }
 
     @Test

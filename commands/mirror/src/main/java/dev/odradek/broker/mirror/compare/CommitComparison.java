@@ -175,13 +175,14 @@ final class CommitComparison {
         String detail = mismatch.text;
         if (mismatch.verdict.isFailure()) {
             TopicPartition first = partitions.getFirst();
+            boolean withMetadata = mismatch == Mismatch.METADATA;
             detail +=
                     ", in %s. In %s it has %s on the target, and %s on the source"
                             .formatted(
                                     counted(partitions.size(), "partition"),
                                     first,
-                                    describe(to.get(first)),
-                                    describe(from.get(first)));
+                                    describe(to.get(first), withMetadata),
+                                    describe(from.get(first), withMetadata));
         }
         // A broker omits a group while its coordinator changes, and the copier may be about to
         // commit new metadata.
@@ -192,7 +193,12 @@ final class CommitComparison {
                 .retriable(mayClear);
     }
 
-    private static String describe(@Nullable Committed commit) {
-        return commit == null ? "no offset" : "offset " + commit.offset();
+    private static String describe(@Nullable Committed commit, boolean withMetadata) {
+        if (commit == null) {
+            return "no offset";
+        }
+        return "offset "
+                + commit.offset()
+                + (withMetadata ? " with the metadata '" + commit.metadata() + "'" : "");
     }
 }

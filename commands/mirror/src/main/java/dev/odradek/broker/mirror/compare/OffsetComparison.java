@@ -108,6 +108,7 @@ final class OffsetComparison {
     /// Adds the findings and the ranges to compare to a topic whose partitions were read.
     void compare(ComparedTopic topic, ConfigComparison configs) {
         long lagOffsets = 0;
+        long expired = 0;
         int lagging = 0;
         int untrimmed = 0;
         for (TopicPartition partition : topic.partitions) {
@@ -119,6 +120,7 @@ final class OffsetComparison {
             if (to.end < from.end && topic.state == TargetState.FOLLOWING) {
                 lagging++;
                 lagOffsets += Math.max(0, from.end - Math.max(to.end, from.start));
+                expired += Math.max(0, from.start - to.end);
             } else if (to.end > from.end
                     && copiedEnds.getOrDefault(partition, to.end) == from.end) {
                 String detail =
@@ -151,6 +153,11 @@ final class OffsetComparison {
                     "is %s behind on the target, in %s"
                             .formatted(
                                     counted(lagOffsets, "offset"), counted(lagging, "partition"));
+            if (expired > 0) {
+                detail +=
+                        ", apart from %s that the source has already deleted"
+                                .formatted(counted(expired, "offset"));
+            }
             topic.addCounted(Verdict.LAG, Kind.LOG_END, detail, lagOffsets);
         }
         if (untrimmed > 0) {
@@ -192,7 +199,7 @@ final class OffsetComparison {
             ComparedTopic topic, Subject partition, Bounds from, Bounds to) {
         if (to.start > from.start) {
             String detail =
-                    "starts at offset %s on the target, but at %s on the source"
+                    "starts at offset %s on the target, but at %s on the source, so the target lacks the records in between"
                             .formatted(to.start, from.start);
             Verdict verdict =
                     topic.state == TargetState.WRITABLE ? Verdict.NOTE : Verdict.DIFFERENCE;

@@ -74,6 +74,8 @@ class ComparedGroupsTest extends MirroredPair {
 
         assertThat(compare()).containsExactly("difference group-metadata");
         assertThat(findings.getFirst().subject().name()).isEqualTo("other");
+        assertThat(messages().getFirst())
+                .contains("metadata '' on the target", "metadata 'note' on the source");
     }
 
     @Test

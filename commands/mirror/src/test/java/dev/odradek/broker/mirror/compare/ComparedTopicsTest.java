@@ -99,6 +99,18 @@ class ComparedTopicsTest extends MirroredPair {
     }
 
     @Test
+    void namesTheOffsetsThatTheSourceDeletedBeforeTheirCopy() {
+        mirrored("a=1");
+        original.append("b=1", "c=1");
+        original.start = 3;
+
+        compare();
+
+        assertThat(messages().getFirst())
+                .endsWith("apart from 2 offsets that the source has already deleted");
+    }
+
+    @Test
     void reportsTheLagOfAHaltedMirrorAsADifference() {
         mirrored("a=1");
         original.append("b=1", "c=1");
