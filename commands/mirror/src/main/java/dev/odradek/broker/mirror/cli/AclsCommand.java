@@ -17,7 +17,12 @@ record AclsCommand(BlockingCluster source, BlockingCluster target, Output output
     private static final int ACLS_PER_REQUEST = 1_000;
 
     boolean run(boolean isDryRun) {
-        List<AclCreation> missing = read(source).missingFrom(read(target));
+        List<AclCreation> missing =
+                read(source, "There are no ACLs to copy")
+                        .missingFrom(
+                                read(
+                                        target,
+                                        "Set authorizer.class.name on its nodes, and restart them"));
         // Denials come first, so that a failure never leaves more access than the source grants.
         for (PermissionType type : List.of(PermissionType.DENY, PermissionType.ALLOW)) {
             var acls = missing.stream().filter(acl -> acl.permissionType() == type.code());
@@ -55,11 +60,13 @@ record AclsCommand(BlockingCluster source, BlockingCluster target, Output output
         return results.stream().allMatch(result -> result.errorCode() == 0);
     }
 
-    private static RemoteAcls read(BlockingCluster cluster) {
+    /// @param advice ends the error if the cluster has no authorizer
+    private static RemoteAcls read(BlockingCluster cluster, String advice) {
         cluster.connect();
         RemoteAcls acls = RemoteAcls.read(cluster);
         if (!acls.isReadable()) {
-            throw new MirrorException(acls.failure(cluster));
+            throw new MirrorException(
+                    acls.failure(cluster) + (acls.hasAuthorizer() ? "" : ". " + advice));
         }
         return acls;
     }

@@ -100,14 +100,26 @@ final class MirrorOptions {
 
         Subparser stop = command(parser, Command.STOP, "makes mirrors writable, for good");
         selection(stop, true);
-        flag(stop, "--now", "does not wait for the source, and aborts open transactions");
-        number(stop, "--timeout-ms", 300_000).metavar("MS").help("the default is 300000");
+        flag(
+                stop,
+                "--now",
+                "needs no source: gives up what is not copied yet, and aborts open transactions");
+        number(stop, "--timeout-ms", 300_000)
+                .metavar("MS")
+                .help("how long each step waits before the stop fails; the default is 300000");
         return parser;
     }
 
     private static Subparser command(ArgumentParser parser, Command command, String help) {
         String name = command.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        Subparser added = parser.addSubparsers().addParser(name).help(help);
+        Subparser added =
+                parser.addSubparsers()
+                        .addParser(name)
+                        .help(help)
+                        .description(
+                                "This command "
+                                        + help
+                                        + ".\nPut --source FILE and --target FILE before its name.");
         flag(added, "--json", "prints one JSON object per line");
         return added.setDefault("command", command);
     }
@@ -118,7 +130,8 @@ final class MirrorOptions {
                 .help(
                         "regular expressions that match whole topic names, separated by commas; repeatable");
         names(command, "--exclude-topics").help("leaves out the topics that match");
-        names(command, "--groups").help("the same for group IDs; the default is all");
+        names(command, "--groups")
+                .help("regular expressions that match whole group IDs; the default is all");
         names(command, "--exclude-groups").help("leaves out the groups that match");
     }
 

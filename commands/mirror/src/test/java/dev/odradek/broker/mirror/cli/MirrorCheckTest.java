@@ -3,6 +3,7 @@ package dev.odradek.broker.mirror.cli;
 import static dev.odradek.broker.mirror.cluster.AdministeredCluster.MIN_ISR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.mirror.cluster.AdministeredCluster;
 import dev.odradek.broker.mirror.cluster.ModelCluster;
@@ -140,6 +141,18 @@ class MirrorCheckTest {
         mirrorOrders(1);
         assertThat(findings("run --topics orders")).anyMatch(line -> line.contains(text));
         assertThat(passed).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, Set authorizer.class.name", "SECURITY_DISABLED, no ACLs to copy"})
+    void aclsSaysWhatAMissingAuthorizerMeans(ErrorCode inSource, String advice) {
+        source.aclError = inSource;
+        target.aclError = ErrorCode.SECURITY_DISABLED;
+        var stream = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
+        var command =
+                new AclsCommand(client(source), client(target), new Output(stream, stream, false));
+
+        assertThatThrownBy(() -> command.run(false)).hasMessageContaining(advice);
     }
 
     @Test

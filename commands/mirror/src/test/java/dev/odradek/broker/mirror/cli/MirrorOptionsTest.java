@@ -55,6 +55,16 @@ class MirrorOptionsTest {
     }
 
     @Test
+    void theHelpOfACommandNamesTheSourceAndExplainsGroups() {
+        assertThatThrownBy(() -> parse("stop --help"))
+                .isInstanceOfSatisfying(
+                        ArgumentParserException.class,
+                        e ->
+                                assertThat(e.getParser().formatHelp().replaceAll("\\s+", " "))
+                                        .contains("--source FILE", "match whole group IDs"));
+    }
+
+    @Test
     void comparesFullyAndWithoutALimitByDefault() throws Exception {
         MirrorOptions full = parse("compare");
         MirrorOptions quick = parse("compare --quick --rate 5");
