@@ -1,6 +1,5 @@
 package dev.odradek.groups;
 
-import dev.odradek.wire.MirrorNote;
 import dev.odradek.wire.TopicPartition;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,7 @@ import java.util.Map;
 /// @param memberCount 0 for a group without members
 /// @param positions one entry per partition that has a committed offset, or that the members
 ///   subscribe to
-/// @param notes empty unless the group holds [MirrorNote]s instead of offsets
+/// @param notes empty unless the group holds the notes of a mirror instead of offsets
 public record GroupProgress(
         String groupId,
         int memberCount,

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
 import dev.odradek.metadata.TopicMirror;
-import dev.odradek.wire.MirrorNote;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -15,9 +14,9 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The state in which a stop has left a partition of the target, as a [MirrorNote#STOP]. Nothing
-/// else reveals where the copied records end once the log is writable, or whether an offset without
-/// a leader epoch was copied or set by the operator.
+/// The state in which a stop has left a partition of the target, as a
+/// [dev.odradek.wire.MirrorNote#STOP]. Nothing else reveals where the copied records end once the
+/// log is writable, or whether an offset without a leader epoch was copied or set by the operator.
 ///
 /// ```text
 /// <end offset>:<checksums, separated by commas>:<source topic ID>:<source cluster ID>
