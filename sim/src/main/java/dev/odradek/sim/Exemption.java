@@ -452,10 +452,15 @@ public enum Exemption {
             "OffsetsBehindData, PlannedStopLosesNothing, StopNamesEveryDifference",
             "group offsets that depend on a topic whose source has lost records",
             "They may be ahead of the data in the source too"),
-    HALTED_MIRROR_STOPPED(
+    MIRROR_STOPPED_NOW(
             "OffsetsBehindData",
-            "group offsets that depend on a halted mirror, once the operator has stopped it",
-            "That gives up its missing records, and is how the operator releases the groups"),
+            "the output in a mirror that the operator has stopped with --now, while others are still copied",
+            "That gives up its missing records, as mirroring.md states"),
+    DELETED_TRANSACTION_FORGOTTEN(
+            "StopEndsTransactions, NoSilentGap",
+            "an open transaction of a mirror, all of whose records are below the log start offset",
+            "As in Kafka, a leader that has restarted no longer lists it. If another replica still has it and leads later, it is reported as hanging"),
+
     COMPARED_BATCH_GONE(
             "NoSilentGap",
             "a source that has no batch where the last copied one was, after an unclean election, or after it was recreated without a topic ID and has reached its earlier leader epochs; such a topic also if nothing is copied yet",

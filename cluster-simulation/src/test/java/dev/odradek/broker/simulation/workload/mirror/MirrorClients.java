@@ -201,8 +201,7 @@ public final class MirrorClients {
                     copied >= end
                             || copies.apply(name).hasLost()
                             || Exemption.SOURCE_LOST_RECORDS.appliesIf(source.mayHalt(name.topic()))
-                            || Exemption.HALTED_MIRROR_STOPPED.appliesIf(
-                                    isGivenUp.test(name.topic())),
+                            || Exemption.MIRROR_STOPPED_NOW.appliesIf(isGivenUp.test(name.topic())),
                     OFFSETS_BEHIND_DATA,
                     "the group is at offset %d of %s, which needs %s up to %d, but the copy ends at %d",
                     commit.offset(),

@@ -77,7 +77,7 @@ public final class MirrorWorkload implements Workload {
                         cluster,
                         source,
                         this::copy,
-                        topic -> halted.contains(topic) && !mirrors.containsKey(topic));
+                        topic -> abandoned.contains(topic) && !mirrors.containsKey(topic));
         this.isPlanned = random.nextBoolean();
         cluster.timeline.afterEachStep(this::inspect);
     }

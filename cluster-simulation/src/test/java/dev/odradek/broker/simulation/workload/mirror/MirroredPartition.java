@@ -48,6 +48,9 @@ public final class MirroredPartition {
     /// The source's producer ID for each copied one.
     private final Map<Long, Long> openTransactions = new TreeMap<>();
 
+    /// The offset after the last transactional batch of each copied producer ID.
+    private final Map<Long, Long> transactionEnds = new HashMap<>();
+
     /// The offset of each key's last value.
     private final Map<Long, Long> liveKeys = new HashMap<>();
 
@@ -59,11 +62,15 @@ public final class MirroredPartition {
     /// The offset at which the copy last continued after it had deleted all its records.
     private long continuedAt;
 
+    /// The highest log start offset at which the copy has kept some records.
+    private long trimmedTo;
+
     private long start;
     private long end;
     private long copiedEnd;
     private boolean hasClientWrite;
     private boolean hasOwnMarker;
+    private long ownMarkerMs = Long.MIN_VALUE;
 
     MirroredPartition(TopicPartition name, SimCluster cluster, SourceCluster source) {
         this.name = name;
@@ -103,6 +110,7 @@ public final class MirroredPartition {
         if (log.logStartOffset() > start) {
             checkKeepsDeletedTopic(log.logStartOffset());
             start = log.logStartOffset();
+            trimmedTo = start < end ? start : trimmedTo;
         }
         if (log.highWatermark() > end) {
             ReplicaFiles.scan(
@@ -153,10 +161,12 @@ public final class MirroredPartition {
                 && !isFiller
                 && kindOf(batch) == Kind.ABORT
                 && (original == null
+                        || batch.maxTimestamp() == ownMarkerMs
                         || original.kind != Kind.ABORT
                         || original.baseOffset() != batch.baseOffset())) {
             // A marker of the stop, whose offset and time may equal those of an uncopied batch.
             hasOwnMarker = true;
+            ownMarkerMs = batch.maxTimestamp();
             cluster.events.count(MirrorEvent.COPIED_TRANSACTION_ABORTED);
             ViolationException.check(
                     openTransactions.remove(batch.producerId()) == null
@@ -226,6 +236,7 @@ public final class MirroredPartition {
         }
         if (batch.isTransactional()) {
             openTransactions.put(batch.producerId(), original.writer.id());
+            transactionEnds.put(batch.producerId(), batch.nextOffset());
         }
         List<Entry> needed = original.expiredTombstones.stream().filter(this::isLive).toList();
         List<Entry> entries = new ArrayList<>();
@@ -335,7 +346,9 @@ public final class MirroredPartition {
         long producerId = batch.writer.id();
         ViolationException.check(
                 !batch.isMarker()
-                        || !openTransactions.containsValue(producerId)
+                        || openTransactions.entrySet().stream()
+                                .filter(open -> open.getValue() == producerId)
+                                .allMatch(open -> isDeleted(open.getKey(), trimmedTo))
                         || source.batchesByTimestamp.values().stream()
                                 .anyMatch(later ->
                                         later.log.equals(batch.log)
@@ -356,9 +369,15 @@ public final class MirroredPartition {
                                 && batch.baseOffset() < logStart);
     }
 
+    private boolean isDeleted(long producerId, long logStart) {
+        return Exemption.DELETED_TRANSACTION_FORGOTTEN.appliesIf(
+                requireNonNull(transactionEnds.get(producerId)) <= logStart);
+    }
+
     void checkNoOpenTransaction() {
         ViolationException.check(
-                openTransactions.isEmpty() || hasLost(),
+                openTransactions.keySet().stream().allMatch(id -> isDeleted(id, start))
+                        || hasLost(),
                 STOP_ENDS_TRANSACTIONS,
                 "%s is writable with open transactions of %s",
                 name,
