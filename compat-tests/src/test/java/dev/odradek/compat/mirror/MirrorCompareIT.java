@@ -185,7 +185,7 @@ class MirrorCompareIT {
         try (var consumer = Clients.of(source.bootstrap()).consumer()) {
             Await.until(
                     "both markers to be written",
-                    () -> consumer.endOffsets(Set.of(partition)).get(partition) == 4);
+                    () -> consumer.endOffsets(Set.of(partition)).equals(Map.of(partition, 4L)));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.odradek.broker.peer.PeerChannels;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a [NodeContext] with only the services that a test needs. The others are null.
+@SuppressWarnings("NullAway") // the omitted services are null
 public final class PartialContext {
     public @Nullable ClusterMetadata metadata;
     public @Nullable RequestDispatcher dispatcher;

@@ -1,5 +1,6 @@
 package dev.odradek.broker.mirror.compare;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.mirror.compare.StoredBatch.Entry;
@@ -42,7 +43,7 @@ class IndependentCompactionTest {
     void findsExactlyTheKeyWhoseTombstoneTheCopyHasMissed() {
         forEachSeed(history -> {
             Entry deleted = history.finishAndPickLiveRecord();
-            long tombstone = history.original.append(deleted.key()).first;
+            long tombstone = history.original.append(requireNonNull(deleted.key())).first;
             history.mirrored("end=2");
             history.copy.remove(tombstone);
             history.compact(history.original);
