@@ -14,6 +14,7 @@ import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// A global view of all nodes in a cluster, through which faults also start and stop them.
@@ -39,8 +40,12 @@ public record ClusterState(List<ClusterNode> nodes) implements FaultSwarm.Nodes 
 
     /// Returns the newest metadata image of any node.
     public ClusterImage image() {
+        return newestOf(ClusterNode::image);
+    }
+
+    private ClusterImage newestOf(Function<ClusterNode, ClusterImage> images) {
         return nodes.stream()
-                .map(ClusterNode::image)
+                .map(images)
                 .max(Comparator.comparingLong(image -> image.provenance().offset()))
                 .orElse(ClusterImage.EMPTY);
     }
@@ -100,9 +105,10 @@ public record ClusterState(List<ClusterNode> nodes) implements FaultSwarm.Nodes 
                 .orElse(NOT_LEADER);
     }
 
-    /// Whether a broker leads a partition in the newest epoch that any node knows.
+    /// Whether a broker leads a partition in the newest epoch that any node knows, or knew when it
+    /// stopped.
     public boolean isNewestLeader(PeerAddress broker, TopicPartition partition) {
-        TopicImage topic = image().topics().topic(partition.topic());
+        TopicImage topic = newestOf(ClusterNode::lastImage).topics().topic(partition.topic());
         PartitionRegistration newest =
                 topic == null ? null : topic.partition(partition.partition());
         return newest != null && leaderEpoch(broker, partition) == newest.leaderEpoch();
