@@ -7,6 +7,7 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.ClientTerms;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.net.ClientNetwork;
@@ -18,6 +19,7 @@ import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,8 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClientErrorsTest {
     private static final String PLAIN =
             "org.apache.kafka.common.security.plain.PlainLoginModule required";
-    private static final String OAUTH =
-            "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required";
 
     @ParameterizedTest
     @CsvSource(
@@ -47,7 +47,6 @@ class ClientErrorsTest {
                     sasl.jaas.config=a.B & sasl.mechanism=SCRAM-SHA-512           | configuration sasl.jaas.config: it has no control flag
                     sasl.jaas.config=<plain>;                                     | no username and password for authentication with PLAIN: add
                     sasl.mechanism=GSSAPI                                         | sasl.kerberos.service.name for sasl.mechanism=GSSAPI: set it
-                    sasl.mechanism=OAUTHBEARER & sasl.jaas.config=<oauth>;        | sasl.oauthbearer.token.endpoint.url: this client needs it
                     """)
     void namesOnlyClientSettings(String mistakes, String message, @TempDir Path directory)
             throws Exception {
@@ -66,10 +65,7 @@ class ClientErrorsTest {
         for (String mistake : mistakes.split(" & ", -1)) {
             String[] parts = mistake.split("=", 2);
             settings.put(
-                    parts[0],
-                    parts[1].replace("STORE", file.toString())
-                            .replace("<plain>", PLAIN)
-                            .replace("<oauth>", OAUTH));
+                    parts[0], parts[1].replace("STORE", file.toString()).replace("<plain>", PLAIN));
         }
 
         try (ClientNetwork network = network()) {
@@ -82,6 +78,12 @@ class ClientErrorsTest {
                                             .doesNotContainPattern(
                                                     "(?i)listener|internal_client|\\bnodes?\\b"));
         }
+    }
+
+    /// The errors of OAuth say "this node", but its library is not on this module's class path.
+    @Test
+    void callsTheProcessAClient() {
+        assertThat(ClientTerms.reword("this node needs it")).isEqualTo("this client needs it");
     }
 
     private static ClientNetwork network() throws BindFailedException {
