@@ -62,7 +62,10 @@ public final class MirroredPartition {
     /// The offset at which the copy last continued after it had deleted all its records.
     private long continuedAt;
 
-    /// The highest log start offset at which the copy has kept some records.
+    /// The latest log start offset of the source that the copy has followed.
+    private long followedStart;
+
+    /// Like [#followedStart], but from before the latest skip if that has caused it.
     private long trimmedTo;
 
     private long start;
@@ -110,7 +113,11 @@ public final class MirroredPartition {
         if (log.logStartOffset() > start) {
             checkKeepsDeletedTopic(log.logStartOffset());
             start = log.logStartOffset();
-            trimmedTo = start < end ? start : trimmedTo;
+            if (source.hasHadStart(name, start)) {
+                boolean isSkip = last == null || start > last.nextOffset();
+                trimmedTo = isSkip ? followedStart : start;
+                followedStart = start;
+            }
         }
         if (log.highWatermark() > end) {
             ReplicaFiles.scan(
