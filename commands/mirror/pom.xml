@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-plugin</artifactId></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
     <dependency><groupId>net.sourceforge.argparse4j</groupId><artifactId>argparse4j</artifactId></dependency>
 
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>
