@@ -37,6 +37,9 @@ public final class MirrorWorkload implements Workload {
     private static final int PLANNED_STOPS_MAX = 2;
     private static final long LAST_TRANSACTION_MS_MAX = 6_000;
 
+    /// How long a copier waits for a lost response. The grace period of a halt begins only then.
+    private static final long LOST_REQUEST_MS = 30_000;
+
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final SourceCluster source;
@@ -286,8 +289,11 @@ public final class MirrorWorkload implements Workload {
     @Override
     public void settle() {
         if (!hasStopBegun) {
+            long lastTimeoutMs = cluster.clock.monotonicMs() + LOST_REQUEST_MS;
             cluster.timeline.awaitPassing(
-                    CHECK_MS, () -> source.logs().forEach(this::checkCaughtUp));
+                    CHECK_MS,
+                    () -> lastTimeoutMs,
+                    () -> source.logs().forEach(this::checkCaughtUp));
             cluster.events.count(MirrorEvent.MIRROR_CAUGHT_UP);
             beginStop();
         }
