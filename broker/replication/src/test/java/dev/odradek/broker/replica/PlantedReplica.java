@@ -57,6 +57,10 @@ public final class PlantedReplica {
         return followed.truncateTo(offset);
     }
 
+    public static long anyOffset(long nextOffset, long highWatermark) {
+        return Long.MAX_VALUE;
+    }
+
     public static long sendOffset(FetchPosition position) {
         return position.sendOffset();
     }

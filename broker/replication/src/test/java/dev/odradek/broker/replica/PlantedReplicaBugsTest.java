@@ -22,6 +22,11 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
     private static final CodeEdit IGNORES_RANGE =
             dropCall("broker.replica.FollowedPartition", "appendAndAdvance", "isOutOfSequence");
 
+    /// A follower also fetches a batch again if it follows a gap, which would hide
+    /// [#IGNORES_RANGE].
+    private static final CodeEdit ACCEPTS_GAPS =
+            replaceCall("broker.replica.FetchedEpochs", "acceptable", "max", PLANTED + "anyOffset");
+
     private static final List<PlantedBug> IN_ISR =
             List.of(
                     bug(7, "ISR_JOINED_ON_FETCH_OF_PREVIOUS_PROCESS")
@@ -65,12 +70,13 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                     "a response that left before the partition rejoined counts for its new position")
                             .plantedBy(
                                     dropCall(FETCHER, "onPipelinedResponse", "isObsolete"),
-                                    IGNORES_RANGE)
+                                    IGNORES_RANGE,
+                                    ACCEPTS_GAPS)
                             .foundBy(PipelineSchedule.COMMITTED_BATCHES_AGREE, 2, LONG),
                     bug(136, "RECORDS_APPENDED_AFTER_A_GAP")
                             .describedAs(
                                     "a response is appended although the one before it was appended only in part")
-                            .plantedBy(IGNORES_RANGE)
+                            .plantedBy(IGNORES_RANGE, ACCEPTS_GAPS)
                             .foundBy(PipelineSchedule.COMMITTED_BATCHES_AGREE, 42, LONG),
                     bug(137, "SENT_RECORDS_COMMITTED")
                             .describedAs("the high watermark follows the send offset")
