@@ -19,12 +19,12 @@ import dev.odradek.compat.harness.Shape.Role;
 import dev.odradek.compat.traffic.ClusterAdmin;
 import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.ByteBuffer;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -63,6 +64,11 @@ final class AlertsCluster implements AutoCloseable {
     private static final SaslLogin USER = new SaslLogin("PLAIN", "shop", "shop-secret");
     private static final long SMALL_DISK_BYTES = 64 << 20;
     private static final int HALF_A_SEGMENT = 600_000;
+
+    // Positions in the header of a record batch.
+    private static final int LENGTH_AT = 8;
+    private static final int CRC_AT = 17;
+    private static final int PRODUCER_ID_AT = 43;
 
     private final Ext4Image smallDisk = Ext4Image.create(NAME + "-disk", SMALL_DISK_BYTES);
     private final Path files = Home.work().resolve(NAME + "-files");
@@ -335,15 +341,22 @@ final class AlertsCluster implements AutoCloseable {
         for (Path disk :
                 List.of(failingDisk, stallingDisk.path(), smallDisk.path().resolve("data"))) {
             if (Files.deleteIfExists(disk.resolve("%s-0/%020d.log".formatted(DAMAGED, 1)))) {
-                try (var last =
-                        FileChannel.open(
-                                disk.resolve("%s-0/%020d.log".formatted(DAMAGED, 2)),
-                                StandardOpenOption.WRITE)) {
-                    last.truncate(last.size() - 1);
-                }
+                orphanTransaction(disk.resolve("%s-0/%020d.log".formatted(DAMAGED, 2)));
             }
         }
         node(4).start();
+    }
+
+    /// Cuts the marker at the end of a segment, and gives its first batch a producer ID that no
+    /// coordinator knows. Otherwise the leader would end the transaction by itself.
+    private static void orphanTransaction(Path segment) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment);
+        ByteBuffer batch = ByteBuffer.wrap(bytes).putLong(PRODUCER_ID_AT, 1L << 40);
+        var crc = new CRC32C();
+        int end = LENGTH_AT + Integer.BYTES + batch.getInt(LENGTH_AT);
+        crc.update(bytes, CRC_AT + Integer.BYTES, end - CRC_AT - Integer.BYTES);
+        batch.putInt(CRC_AT, (int) crc.getValue());
+        Files.write(segment, Arrays.copyOf(bytes, bytes.length - 1));
     }
 
     void deleteDamagedTopic() {
