@@ -32,6 +32,9 @@ final class RemoteStarts {
     private static final long INITIAL_BACKOFF_MS = 100;
     private static final long BACKOFF_MS_MAX = 5_000;
 
+    /// The number of fetches within which both brokers are expected to learn of a config change.
+    private static final int CONFIG_CHANGE_FETCHES = 30;
+
     private final int leaderId;
     private final TaskQueue loop;
     private final LeaderOffsetLookup leader;
@@ -75,8 +78,7 @@ final class RemoteStarts {
         } else if (!lookups(partition).isEnabled()) {
             awaitLocalRecords(partition);
         } else if (!records.config().tiering().enabled()) {
-            // One of the two brokers has not learned of a change of `remote.storage.enable` yet.
-            paused.pause(partition);
+            awaitTieredConfig(partition);
         } else {
             start(partition);
         }
@@ -127,6 +129,25 @@ final class RemoteStarts {
                                 .formatted(partition, leaderId, partition.endOffset()));
         partition.onFailed();
         paused.pause(partition);
+    }
+
+    /// Waits for `remote.storage.enable`, without which this replica would give up the remote
+    /// records. Usually one of the two brokers has not learned of a change of that config yet. If
+    /// the difference lasts, the controllers have gone back to older metadata.
+    private void awaitTieredConfig(FollowedPartition partition) {
+        int earlierFetches = partition.countBackoff();
+        if (earlierFetches >= CONFIG_CHANGE_FETCHES) {
+            failures.error(
+                    "config",
+                    () ->
+                            ("Cannot replicate %s: broker %d has offset %d only in remote storage, but"
+                                            + " the topic's config does not enable tiered storage. The replica"
+                                            + " stays out of the ISR. Set remote.storage.enable=true with the"
+                                            + " topic's retention")
+                                    .formatted(partition, leaderId, partition.endOffset()));
+            partition.onFailed();
+        }
+        paused.pause(partition, settings.backoffMs(earlierFetches));
     }
 
     private void start(FollowedPartition partition) {

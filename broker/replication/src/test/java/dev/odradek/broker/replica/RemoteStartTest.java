@@ -509,6 +509,21 @@ class RemoteStartTest {
     }
 
     @Test
+    void saysWhatToDoIfTopicStaysUntiered() throws IOException {
+        open(TestTiering.tier(remote), LogConfig.defaults());
+        tierLog(0);
+        connect(2);
+
+        cluster.tasks.runForMs(40_000);
+
+        assertThat(cluster.registration(0).isr()).containsExactly(1);
+        assertThat(warnings.lines())
+                .singleElement()
+                .asString()
+                .contains("orders-0", "offset 0", "remote.storage.enable=true");
+    }
+
+    @Test
     void waitsUntilTopicIsKnownToBeTiered() throws IOException {
         open(TestTiering.tier(remote), LogConfig.defaults());
         tierLog(0);

@@ -83,7 +83,24 @@ final class LateTopic {
         enableTiering(replica.log());
         cluster.timeline.await(() -> replica.log().localStartOffset() > 0, NAME + " is tiered");
         onRollback.run();
-        rollBack(random.nextBoolean() ? withoutTopic : withoutTiering, id);
+        boolean keepsTopic = !random.nextBoolean();
+        boolean needsTiering = keepsTopic && !allReplicasHaveRecords();
+        rollBack(keepsTopic ? withoutTiering : withoutTopic);
+        if (needsTiering) {
+            // A replica that lacks the remote records asks the operator to enable tiering again.
+            cluster.timeline.runFor(REACTION_MS);
+            repeatUntil(this::allReplicasHaveRecords, () -> admin.alter(NAME.topic(), TIERED));
+        }
+        checkRemoteRecordsKept(id);
+    }
+
+    private boolean allReplicasHaveRecords() {
+        long withRecords =
+                cluster.state.nodes().stream()
+                        .flatMap(node -> replicaOn(node).stream())
+                        .filter(replica -> replica.log().logEndOffset() > 0)
+                        .count();
+        return withRecords == cluster.setup.layout.replicas();
     }
 
     private void tierWithDamage(ClusterNode leader, PartitionLog log, RemotePartitionId id) {
@@ -119,11 +136,14 @@ final class LateTopic {
                 () -> log.config().tiering().enabled(), () -> admin.alter(NAME.topic(), TIERED));
     }
 
-    private void rollBack(MetadataBackup backup, RemotePartitionId id) {
+    private void rollBack(MetadataBackup backup) {
         cluster.note("restoring older metadata");
         cluster.events.count(TierEvent.METADATA_ROLLED_BACK);
         cluster.timeline.endInspections();
         backup.restore();
+    }
+
+    private void checkRemoteRecordsKept(RemotePartitionId id) {
         cluster.timeline.awaitPassing(CHECK_MS, cluster.fleet::checkRecovered);
         cluster.timeline.runFor(REACTION_MS);
         ViolationException.check(
