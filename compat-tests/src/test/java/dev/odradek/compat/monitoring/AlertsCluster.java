@@ -270,8 +270,14 @@ final class AlertsCluster implements AutoCloseable {
         clusterAdmin.create(
                 ARCHIVE,
                 2,
-                List.of(List.of(4)),
+                List.of(List.of(1)),
                 Map.of("remote.storage.enable", "true", "local.retention.bytes", "1"));
+        // The move raises the leader epochs above 0.
+        clusterAdmin.reassign(
+                Map.of(
+                        new TopicPartition(ARCHIVE, 0), List.of(4),
+                        new TopicPartition(ARCHIVE, 1), List.of(4)));
+        Await.until("the move", () -> clusterAdmin.reassignments().isEmpty());
         for (int partition : List.of(0, 1)) {
             send(ARCHIVE, partition).get();
             send(ARCHIVE, partition).get();
@@ -285,12 +291,20 @@ final class AlertsCluster implements AutoCloseable {
         for (Path disk :
                 List.of(failingDisk, stallingDisk.path(), smallDisk.path().resolve("data"))) {
             Folders.deleteTree(disk.resolve(ARCHIVE + "-0"));
-            Path log = disk.resolve(ARCHIVE + "-1");
-            if (Files.deleteIfExists(log.resolve("leader-epoch-checkpoint"))) {
-                Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n1\n1 0\n");
+            Path epochs = disk.resolve(ARCHIVE + "-1/leader-epoch-checkpoint");
+            if (Files.exists(epochs)) {
+                giveFirstOffsetEpochZero(epochs);
+                // The node would restore the epochs from this file.
+                Files.delete(disk.resolve(".odradek-manifest"));
             }
         }
         node(4).start();
+    }
+
+    /// Keeps the epoch of the local records, so that the log does not contradict the file.
+    private static void giveFirstOffsetEpochZero(Path checkpoint) throws IOException {
+        String epoch = Files.readAllLines(checkpoint).getLast().split(" ", -1)[0];
+        Files.writeString(checkpoint, "0\n2\n0 0\n" + epoch + " 1\n");
     }
 
     void deleteDamagedLogs() {
