@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares the committed offsets of groups, and the start offsets of share groups, in both
 /// directions. It always reads the target first, so that a running copier cannot take a group there
-/// past the offsets that were read from the source.
+/// past the offsets that were read from the source. It does not reuse the classification of a
+/// planned stop, because its purpose is to check that stop's result.
 final class CommitComparison {
     private enum Mismatch {
         LAGGING(Verdict.LAG, Kind.GROUP_OFFSETS, "is behind on the target"),
@@ -162,8 +163,7 @@ final class CommitComparison {
         if (copy.metadata().equals(original.metadata())) {
             return null;
         }
-        // Only a consumer commits a leader epoch.
-        return isWritable && copy.leaderEpoch() >= 0 ? Mismatch.MOVED : Mismatch.METADATA;
+        return isWritable && copy.isByConsumer() ? Mismatch.MOVED : Mismatch.METADATA;
     }
 
     private static ComparisonFinding finding(

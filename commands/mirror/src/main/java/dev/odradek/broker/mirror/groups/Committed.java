@@ -6,7 +6,7 @@ package dev.odradek.broker.mirror.groups;
 public record Committed(long offset, String metadata, int leaderEpoch) {
     /// Whether a consumer has certainly committed this offset. On the target, that shows that the
     /// group has moved there.
-    boolean isByConsumer() {
+    public boolean isByConsumer() {
         return leaderEpoch >= 0;
     }
 }
