@@ -50,11 +50,12 @@ final class CreationCheck {
         var missing = new ArrayList<NewMirror>();
         for (String topic : topics) {
             TopicConfigs original = originals.getOrDefault(topic, UNREADABLE);
+            int factor = factors.getOrDefault(topic, 0);
             if (mirrors.get(topic) instanceof TopicConfigs configs) {
-                var wanted = TopicReplication.of(factors.getOrDefault(topic, 0), original);
+                var wanted = TopicReplication.of(factor, original);
                 checkExisting(topic, wanted, to.fewestReplicas(topic), configs);
             } else if (!to.topics().containsKey(topic)) {
-                missing.add(NewMirror.of(topic, from, original, 0, 0).withOriginalFactor(factors));
+                missing.add(NewMirror.of(topic, from, original, factor, 0, 0));
             }
         }
         validate(missing);

@@ -22,7 +22,7 @@ public final class ReplicationFactors {
     private ReplicationFactors() {}
 
     /// Returns a topic's factor as far as metadata shows it, or 0 if it lists no replicas.
-    public static int estimate(RemoteMetadata view, String topic) {
+    private static int estimate(RemoteMetadata view, String topic) {
         return settled(view, topic).orElseGet(() -> view.fewestReplicas(topic));
     }
 

@@ -3,12 +3,10 @@ package dev.odradek.broker.mirror.topics;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.mirror.cluster.RemoteMetadata;
-import dev.odradek.broker.mirror.cluster.ReplicationFactors;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.metadata.TopicMirror;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopicConfig;
-import java.util.Map;
 import java.util.TreeMap;
 
 /// A mirror that has yet to be created.
@@ -22,6 +20,7 @@ public record NewMirror(
             String name,
             RemoteMetadata source,
             TopicConfigs original,
+            int originalFactor,
             long producerShift,
             long nowMs) {
         RemoteMetadata.Topic topic = requireNonNull(source.topics().get(name));
@@ -37,15 +36,7 @@ public record NewMirror(
                                 producerShift,
                                 epoch + TopicMirror.EPOCH_DISTANCE)
                         .created(nowMs);
-        int factor = ReplicationFactors.estimate(source, name);
-        return new NewMirror(name, topic.leaders().size(), state, original, factor);
-    }
-
-    /// @param factors by topic; one of 0 is unknown, and changes nothing
-    public NewMirror withOriginalFactor(Map<String, Integer> factors) {
-        int read = factors.getOrDefault(name, 0);
-        int factor = read > 0 ? read : originalFactor;
-        return new NewMirror(name, partitions, state, original, factor);
+        return new NewMirror(name, topic.leaders().size(), state, original, originalFactor);
     }
 
     TopicReplication originalReplication() {

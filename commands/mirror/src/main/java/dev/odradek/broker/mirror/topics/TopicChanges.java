@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +43,9 @@ final class TopicChanges {
     /// list yet.
     final Set<String> unseen = new TreeSet<>();
 
-    private final Map<String, NewMirror> created = new TreeMap<>();
+    /// The new mirrors, as functions of their sources' replication factors.
+    private final Map<String, IntFunction<NewMirror>> created = new TreeMap<>();
+
     private final RemoteCluster source;
     private final RemoteCluster target;
     private final @Nullable Short replicationFactor;
@@ -61,18 +64,21 @@ final class TopicChanges {
             RandomGenerator random,
             long nowMs) {
         long producerShift = random.nextLong(TopicMirror.PRODUCER_ID_MIN);
-        created.put(name, NewMirror.of(name, view, original, producerShift, nowMs));
+        created.put(
+                name, factor -> NewMirror.of(name, view, original, factor, producerShift, nowMs));
     }
 
     /// Applies the changes to the target. The mirrors' states are stored in other requests than
     /// their copied configs, so that a rejected config cannot delay a state.
     CompletableFuture<?> apply() {
+        // Start this first, because later metadata may lack a new topic.
+        var factors = ReplicationFactors.read(source, created.keySet());
         return MirroredTopics.store(target, states)
                 .thenCompose(this::addPartitions)
                 .thenCompose(_ -> TopicConfigs.alter(target, configs))
                 .thenAccept(altered -> report("change its configs", altered))
-                .thenCompose(_ -> readFactors())
-                .thenCompose(_ -> createMirrors());
+                .thenCompose(_ -> factors)
+                .thenCompose(this::createMirrors);
     }
 
     /// Adds the new partitions, but only to topics whose mirror state was just stored. If the
@@ -102,16 +108,11 @@ final class TopicChanges {
                 });
     }
 
-    private CompletableFuture<?> readFactors() {
-        return ReplicationFactors.read(source, created.keySet())
-                .thenAccept(factors ->
-                        created.replaceAll((name, mirror) -> mirror.withOriginalFactor(factors)));
-    }
-
-    private CompletableFuture<?> createMirrors() {
+    private CompletableFuture<?> createMirrors(Map<String, Integer> factors) {
+        var mirrors = new ArrayList<NewMirror>();
+        created.forEach((name, mirror) -> mirrors.add(mirror.apply(factors.getOrDefault(name, 0))));
         var creator = new MirrorCreator(target, replicationFactor, false);
-        return creator.create(List.copyOf(created.values()))
-                .whenComplete((_, _) -> onCreated(creator));
+        return creator.create(mirrors).whenComplete((_, _) -> onCreated(creator));
     }
 
     private void onCreated(MirrorCreator creator) {
