@@ -7,6 +7,7 @@ import dev.odradek.broker.fetch.PipelineTags.Receipt;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PartitionId;
+import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
@@ -72,7 +73,7 @@ final class FetchCycle {
         void retain(FetchResponse response) {
             for (FetchableTopicResponse topic : response.responses()) {
                 for (PartitionData data : topic.partitions()) {
-                    retained.add(FollowedPartition.records(data).retain());
+                    retained.add(BufferedRecords.bufferOf(data.records()).retain());
                 }
             }
         }

@@ -13,7 +13,6 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PartitionId;
-import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchLayout;
 import io.netty.buffer.ByteBuf;
@@ -501,12 +500,6 @@ final class FollowedPartition {
                                                 state.epochs(),
                                                 state.producerSnapshot()));
         return result == Restart.RESTARTED;
-    }
-
-    static ByteBuf records(PartitionData data) {
-        return data.records() instanceof BufferedRecords(ByteBuf buffer)
-                ? buffer
-                : BufferedRecords.EMPTY.buffer();
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.odradek.log.OffsetForTime;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
@@ -222,7 +223,7 @@ final class LeaderOffsetLookup {
                     KAFKA_STORAGE_ERROR ->
                     retry.run();
             default -> {
-                var scanner = new BatchScanner().over(FollowedPartition.records(data));
+                var scanner = new BatchScanner().over(BufferedRecords.bufferOf(data.records()));
                 onBatch.accept(scanner.next() ? BatchId.of(scanner.batch()) : null);
             }
         }

@@ -21,6 +21,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PartitionId;
+import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -351,7 +352,7 @@ final class ReplicaFetcher
     }
 
     private void process(FollowedPartition partition, PartitionData data) {
-        ByteBuf records = FollowedPartition.records(data);
+        ByteBuf records = BufferedRecords.bufferOf(data.records());
         if (records.isReadable()) {
             partitions.putLast(partition.key(), partition);
         }

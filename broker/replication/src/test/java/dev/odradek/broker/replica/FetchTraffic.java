@@ -4,6 +4,7 @@ import dev.odradek.broker.fetch.PipelineTags.Receipt;
 import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
@@ -48,7 +49,7 @@ final class FetchTraffic {
 
     static long sizeBytes(FetchResponse response) {
         return partitions(response)
-                .mapToLong(data -> FollowedPartition.records(data).readableBytes())
+                .mapToLong(data -> BufferedRecords.bufferOf(data.records()).readableBytes())
                 .sum();
     }
 

@@ -16,6 +16,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PrivateTag;
+import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,7 +174,7 @@ class PipelinedFetcherTest {
         follower.fetcher.close();
         follower.tasks.runDue();
 
-        assertThat(FollowedPartition.records(waiting).refCnt()).isOne();
+        assertThat(BufferedRecords.bufferOf(waiting.records()).refCnt()).isOne();
     }
 
     /// Sends one record per response, with a round trip that calls for several requests.

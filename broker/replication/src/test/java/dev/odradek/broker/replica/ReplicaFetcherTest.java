@@ -297,7 +297,7 @@ class ReplicaFetcherTest {
         cluster.tasks.runDue();
         PartitionData first = batchesOfEpochs(0, 0).highWatermark(firstHighWatermark);
         new FollowedPartition(orders(0), orders(0).leadership().epoch())
-                .append(first, FollowedPartition.records(first), null);
+                .append(first, BufferedRecords.bufferOf(first.records()), null);
         cluster.elect(0, 1, 1, 3);
         cluster.tasks.runDue();
         orders(0)

@@ -166,7 +166,7 @@ final class ScriptedFollower implements AutoCloseable {
     void respondInPipeline(PartitionData... data) {
         sentBytes +=
                 Stream.of(data)
-                        .mapToLong(each -> FollowedPartition.records(each).readableBytes())
+                        .mapToLong(each -> BufferedRecords.bufferOf(each.records()).readableBytes())
                         .sum();
         var response = new FetchResponse().sessionId(SESSION);
         new Receipt(0, 0, sentBytes).addTo(response);

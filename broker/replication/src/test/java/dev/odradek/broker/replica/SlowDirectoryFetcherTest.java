@@ -148,7 +148,7 @@ class SlowDirectoryFetcherTest {
         respond(record(0, 0), stalled);
         assertThat(leader.offsets()).isEqualTo(Map.of(0, 1L));
         assertThat(leader.forgotten()).containsExactlyInAnyOrder(1, 2);
-        assertThat(FollowedPartition.records(stalled).refCnt()).isEqualTo(2);
+        assertThat(BufferedRecords.bufferOf(stalled.records()).refCnt()).isEqualTo(2);
         respond(record(0, 1));
         assertThat(leader.offsets()).isEqualTo(Map.of(0, 2L));
 
@@ -156,7 +156,7 @@ class SlowDirectoryFetcherTest {
         tasks.runForMs(100);
         respond();
         assertThat(leader.offsets()).isEqualTo(Map.of(1, 1L, 2, 0L));
-        assertThat(FollowedPartition.records(stalled).refCnt()).isOne();
+        assertThat(BufferedRecords.bufferOf(stalled.records()).refCnt()).isOne();
     }
 
     @Test
@@ -182,7 +182,7 @@ class SlowDirectoryFetcherTest {
         tasks.runForMs(10);
         leader.respond(response, TOPIC_ID, data);
         tasks.runForMs(100);
-        return FollowedPartition.records(data);
+        return BufferedRecords.bufferOf(data.records());
     }
 
     @ParameterizedTest
@@ -307,7 +307,7 @@ class SlowDirectoryFetcherTest {
 
         FollowedPartition successor = followed.renew();
 
-        assertThat(followed.append(data, FollowedPartition.records(data), null)).isNull();
+        assertThat(followed.append(data, BufferedRecords.bufferOf(data.records()), null)).isNull();
         assertThat(successor.endOffset()).isZero();
     }
 

@@ -197,9 +197,10 @@ final class BatchFetcher implements AutoCloseable {
                             .flatMap(topic -> topic.partitions().stream())
                             .findFirst()
                             .orElse(null);
+            ByteBuf records = BufferedRecords.bufferOf(data == null ? null : data.records());
             if (response.throttleTimeMs() > 0) {
                 leader.throttledUntilMs = clock.monotonicMs() + response.throttleTimeMs();
-                if (data == null || (data.errorCode() == 0 && !records(data).isReadable())) {
+                if (data == null || (data.errorCode() == 0 && !records.isReadable())) {
                     if (++throttledResponses < THROTTLED_RESPONSES_MAX) {
                         return attempt();
                     }
@@ -215,7 +216,7 @@ final class BatchFetcher implements AutoCloseable {
             ErrorCode error = ErrorCode.of(data.errorCode());
             return switch (error) {
                 case NONE ->
-                        records(data).isReadable() ? completedFuture(copy(data)) : onEmpty(data);
+                        records.isReadable() ? completedFuture(copy(data, records)) : onEmpty(data);
                 case OFFSET_OUT_OF_RANGE -> skipDeleted();
                 case TOPIC_AUTHORIZATION_FAILED ->
                         throw failure("The user needs the permission READ on the topic", true);
@@ -223,15 +224,8 @@ final class BatchFetcher implements AutoCloseable {
             };
         }
 
-        private static ByteBuf records(PartitionData data) {
-            return data.records() instanceof BufferedRecords(ByteBuf records)
-                    ? records
-                    : Unpooled.EMPTY_BUFFER;
-        }
-
         /// Copies the batches of a response, up to the first that is truncated or corrupt.
-        private Chunk copy(PartitionData data) {
-            ByteBuf records = records(data);
+        private Chunk copy(PartitionData data, ByteBuf records) {
             readBytes += records.readableBytes();
             if (options.bytesPerSecond() > 0) {
                 rate.count(records.readableBytes(), options.bytesPerSecond(), clock.nanoTime());
