@@ -5,12 +5,10 @@ import dev.odradek.broker.console.cluster.GroupListing.Item;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.AlterShareGroupOffsetsMessages;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
-import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
-import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
-import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
@@ -225,18 +223,7 @@ public record GroupOffsetsClient(NodeRequests requests, Supplier<ClusterImage> i
     }
 
     private void setShareGroup(ConsoleUser user, Item group, Map<TopicPartition, Long> offsets) {
-        var topics = new LinkedHashMap<String, AlterShareGroupOffsetsRequestTopic>();
-        offsets.forEach((partition, offset) ->
-                topics.computeIfAbsent(
-                                partition.topic(),
-                                name -> new AlterShareGroupOffsetsRequestTopic().topicName(name))
-                        .partitions()
-                        .add(
-                                new AlterShareGroupOffsetsRequestPartition()
-                                        .partitionIndex(partition.partition())
-                                        .startOffset(offset)));
-        var request = new AlterShareGroupOffsetsRequest().groupId(group.id());
-        request.topics().addAll(topics.values());
+        var request = AlterShareGroupOffsetsMessages.request(group.id(), offsets);
         var response =
                 requests.callBroker(
                         group.coordinator(), user, Apis.ALTER_SHARE_GROUP_OFFSETS, request);

@@ -3,11 +3,9 @@ package dev.odradek.broker.mirror.groups;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.wire.AlterShareGroupOffsetsMessages;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
-import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
-import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
-import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
 import dev.odradek.wire.message.AlterShareGroupOffsetsResponse;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
@@ -64,18 +62,9 @@ final class ShareOffsets {
             PeerAddress coordinator,
             String group,
             Map<TopicPartition, Committed> offsets) {
-        var topics = new TreeMap<String, AlterShareGroupOffsetsRequestTopic>();
-        offsets.forEach((partition, start) ->
-                topics.computeIfAbsent(
-                                partition.topic(),
-                                name -> new AlterShareGroupOffsetsRequestTopic().topicName(name))
-                        .partitions()
-                        .add(
-                                new AlterShareGroupOffsetsRequestPartition()
-                                        .partitionIndex(partition.partition())
-                                        .startOffset(start.offset())));
-        var request = new AlterShareGroupOffsetsRequest().groupId(group);
-        request.topics().addAll(topics.values());
+        var starts = new TreeMap<TopicPartition, Long>();
+        offsets.forEach((partition, start) -> starts.put(partition, start.offset()));
+        var request = AlterShareGroupOffsetsMessages.request(group, starts);
         return target.send(coordinator, Apis.ALTER_SHARE_GROUP_OFFSETS, _ -> request)
                 .thenApply(ShareOffsets::firstError);
     }
