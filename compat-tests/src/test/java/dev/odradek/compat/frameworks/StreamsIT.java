@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Clients;
-import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.JavaProgram;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.NumberedTopic;
 import dev.odradek.compat.mirror.MovedApplication;
@@ -122,23 +122,15 @@ class StreamsIT {
     }
 
     private static Child launch(Node node, String name, String groupProtocol) {
-        return Child.start(
+        return JavaProgram.start(
                 node.directory(),
                 name,
-                Map.of(),
-                List.of(
-                        Home.java(),
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        Home.kafkaClassPath(),
-                        StreamsCopy.class.getName(),
-                        node.bootstrap(),
-                        CopiedOnce.ORIGINAL,
-                        COPY,
-                        Integer.toString(CopiedOnce.PARTITIONS),
-                        node.directory().resolve("state-of-" + name).toString(),
-                        groupProtocol));
+                StreamsCopy.class,
+                node.bootstrap(),
+                CopiedOnce.ORIGINAL,
+                COPY,
+                Integer.toString(CopiedOnce.PARTITIONS),
+                node.directory().resolve("state-of-" + name).toString(),
+                groupProtocol);
     }
 }

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Clients;
-import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.JavaProgram;
 import dev.odradek.compat.harness.NumberedTopic;
 import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
@@ -53,20 +53,12 @@ final class StreamsLoad implements AutoCloseable {
         Path settings = directory.resolve(name + ".properties");
         Operator.write(settings, client);
         process =
-                Child.start(
+                JavaProgram.start(
                         directory,
                         name,
-                        Map.of(),
-                        List.of(
-                                Home.java(),
-                                "-Xmx256m",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                Home.kafkaClassPath(),
-                                OrderCounts.class.getName(),
-                                settings.toString(),
-                                directory.resolve(name + "-state").toString()));
+                        OrderCounts.class,
+                        settings.toString(),
+                        directory.resolve(name + "-state").toString());
         feed();
         awaitCounts();
     }
