@@ -204,7 +204,10 @@ public final class ProducerStates {
         if (rejection == null && batch.isTransactional()) {
             update.transactional.add(
                     new TransactionalBatch(
-                            producerId, batch.producerEpoch(), batch.isControl(), origin));
+                            producerId,
+                            batch.producerEpoch(),
+                            batch.isControl(),
+                            origin == AppendOrigin.COORDINATOR));
         }
         return rejection;
     }
@@ -226,7 +229,7 @@ public final class ProducerStates {
             // transaction.
             verification.guard.isEndedByMarker =
                     batch.isMarker()
-                            && batch.origin() == AppendOrigin.COORDINATOR
+                            && batch.isFromCoordinator()
                             && batch.epoch() >= verification.epoch;
             verifications.remove(batch.producerId());
         }

@@ -14,7 +14,7 @@ public final class ProducerUpdate {
 
     /// A batch that may end the verification of its producer.
     record TransactionalBatch(
-            long producerId, short epoch, boolean isMarker, AppendOrigin origin) {}
+            long producerId, short epoch, boolean isMarker, boolean isFromCoordinator) {}
 
     ProducerUpdate() {}
 
