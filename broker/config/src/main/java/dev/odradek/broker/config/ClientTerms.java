@@ -5,7 +5,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// Rewords the errors of the listener that [ClientSecurity] defines, so that they name only what a
-/// client's properties contain.
+/// client's properties contain. The TLS, JAAS, Kerberos and OAuth code that creates those errors
+/// serves listeners too, and would otherwise need two wordings for each of them.
 public final class ClientTerms {
     private record Rule(Pattern pattern, String replacement) {
         Rule(String regex, String replacement) {
