@@ -69,6 +69,24 @@ class TransactionRejectionTest {
                 .containsExactly(CoordinatorRecord.tombstone(TransactionMetadata.key("x")));
     }
 
+    @Test
+    void confirmsATransactionalIdThatExpiresWhileAProducerIdIsAllocated() {
+        var exhausted = new Producer(7, TransactionMetadata.LAST_EPOCH);
+        TransactionScenario scenario = loaded(TransactionState.EMPTY, exhausted);
+        scenario.allocateProducerIds(false);
+        var response = scenario.sendEnd(5, exhausted, false);
+        scenario.advance(TransactionScenario.EXPIRATION_MS + 3_600_000L);
+
+        scenario.allocateProducerIds(true);
+
+        assertThat(ErrorCode.of(response.get().errorCode()))
+                .isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+        assertThat(scenario.states())
+                .as("the loaded state, its expiry, and the confirmation")
+                .containsExactly(
+                        TransactionState.EMPTY, TransactionState.DEAD, TransactionState.DEAD);
+    }
+
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CLIENT_ADDITION")
     void retriableRejectionDuringACompletionWritesNothing(Request request) {
@@ -128,6 +146,10 @@ class TransactionRejectionTest {
     }
 
     private static TransactionScenario loaded(TransactionState state) {
+        return loaded(state, CURRENT);
+    }
+
+    private static TransactionScenario loaded(TransactionState state, Producer producer) {
         var topic =
                 new TransactionLogValue.PartitionsSchema()
                         .topic(P.topic())
@@ -135,8 +157,8 @@ class TransactionRejectionTest {
         return TransactionScenario.loading(
                 2,
                 new TransactionLogValue()
-                        .producerId(CURRENT.id())
-                        .producerEpoch(CURRENT.epoch())
+                        .producerId(producer.id())
+                        .producerEpoch(producer.epoch())
                         .previousProducerId(6)
                         .transactionTimeoutMs(TransactionScenario.TIMEOUT_MS)
                         .transactionStatus(state.id())

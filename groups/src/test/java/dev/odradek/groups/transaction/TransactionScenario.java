@@ -77,6 +77,7 @@ final class TransactionScenario implements TransactionCluster {
     private final List<CoordinatorRecord> log = new ArrayList<>();
     private final List<TransactionMarkers> markers = new ArrayList<>();
     private final List<Runnable> pendingMarkers = new ArrayList<>();
+    private final List<ProducerIdCallback> pendingProducerIds = new ArrayList<>();
     private final Map<TopicPartition, ErrorCode> markerErrors = new HashMap<>();
     private final ShardCore<TransactionCoordinatorShard> shard;
     private final int coordinatorEpoch;
@@ -88,6 +89,7 @@ final class TransactionScenario implements TransactionCluster {
     private int batches;
     private short transactionVersion;
     private boolean autoCompleteMarkers = true;
+    private boolean autoAllocate = true;
     private boolean autoCommit = true;
     private boolean autoAppend = true;
     private @Nullable ErrorCode appendError;
@@ -200,7 +202,9 @@ final class TransactionScenario implements TransactionCluster {
 
     @Override
     public void nextProducerId(ProducerIdCallback callback) {
-        if (producerIdError == null) {
+        if (!autoAllocate) {
+            pendingProducerIds.add(callback);
+        } else if (producerIdError == null) {
             callback.onProducerId(producerIds++, ErrorCode.NONE);
         } else {
             callback.onProducerId(-1, producerIdError);
@@ -253,6 +257,16 @@ final class TransactionScenario implements TransactionCluster {
 
     void failProducerIds(@Nullable ErrorCode error) {
         producerIdError = error;
+    }
+
+    /// Sets whether producer IDs are allocated. While false, the requests for them stay pending.
+    void allocateProducerIds(boolean value) {
+        autoAllocate = value;
+        if (value) {
+            pendingProducerIds.forEach(this::nextProducerId);
+            pendingProducerIds.clear();
+            settle();
+        }
     }
 
     /// Sets the error that marker writes to the partition return, or NONE for success.
