@@ -27,8 +27,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Reads batches from the partition leaders of one cluster. A read either advances, with evidence
-/// for every offset that it passes, or fails: an empty response alone is never taken for a gap.
+/// Reads batches from the partition leaders of one cluster. A read either advances or fails. It
+/// passes an offset without a record only if the leader returns a later batch or log start, or if
+/// the offset is in a [TrailingGap], which is likely but not proven to be empty.
 ///
 /// Each request names one partition, because only the first partition of a request is sure to get a
 /// batch, or a read from tiered storage.
@@ -257,7 +258,7 @@ final class BatchFetcher implements AutoCloseable {
             boolean hasWaitedLong = emptyResponses++ > 0;
             var gap = new Chunk(Unpooled.EMPTY_BUFFER, end, data.logStartOffset(), end);
             CompletableFuture<Boolean> isGap =
-                    mayEndInGap && hasWaitedLong && data.preferredReadReplica() < 0
+                    mayEndInGap && hasWaitedLong
                             ? new TrailingGap(cluster, partition, offset).isConfirmed()
                             : completedFuture(false);
             return isGap.thenApply(isConfirmed -> {

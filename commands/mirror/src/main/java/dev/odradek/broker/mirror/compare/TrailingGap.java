@@ -2,11 +2,9 @@ package dev.odradek.broker.mirror.compare;
 
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
 import dev.odradek.broker.mirror.cluster.Results;
+import dev.odradek.wire.ListOffsetsMessages;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.ListOffsetsRequest;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
 import dev.odradek.wire.message.ListOffsetsResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
 /// fetch cannot show that, because its empty response looks the same if the broker withholds
 /// records. This class therefore bisects timestamps with ListOffsets to find the newest record, and
 /// confirms the gap if that is before the offset, or if there is none.
+///
+/// That is no proof: the search misses a withheld record that has no timestamp, or none above those
+/// of all earlier records.
 final class TrailingGap {
     private final RemoteCluster cluster;
     private final TopicPartition partition;
@@ -36,8 +37,8 @@ final class TrailingGap {
 
     private CompletableFuture<?> bisect() {
         long middleMs = lowestMs == 0 ? 0 : lowestMs + (highestMs - lowestMs) / 2;
-        return cluster.sendToLeaders(
-                        List.of(partition), Apis.LIST_OFFSETS, _ -> request(middleMs), this::add)
+        var request = ListOffsetsMessages.request(-1, List.of(partition), middleMs);
+        return cluster.sendToLeaders(List.of(partition), Apis.LIST_OFFSETS, _ -> request, this::add)
                 .thenAccept(read -> {
                     Long found = read.values().get(partition);
                     if (found == null || found >= offset) {
@@ -48,15 +49,6 @@ final class TrailingGap {
                         lowestMs = middleMs + 1;
                     }
                 });
-    }
-
-    private ListOffsetsRequest request(long timestampMs) {
-        var wanted =
-                new ListOffsetsPartition()
-                        .partitionIndex(partition.partition())
-                        .timestamp(timestampMs);
-        var topic = new ListOffsetsTopic().name(partition.topic()).partitions(List.of(wanted));
-        return new ListOffsetsRequest().replicaId(-1).topics(List.of(topic));
     }
 
     private void add(ListOffsetsResponse response, Results<TopicPartition, Long> offsets) {
