@@ -21,9 +21,11 @@ import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +45,8 @@ final class BatchFetcher implements AutoCloseable {
     private static final int THROTTLED_RESPONSES_MAX = 20;
     private static final long REFRESH_INTERVAL_MS = 500;
 
-    /// Divides the timeout at a broker at which the last read has timed out, so that its other
-    /// partitions do not each take the whole timeout.
+    /// Divides the timeout at a [#stalled] leader, so that its other partitions do not each take
+    /// the whole timeout.
     private static final int STALLED_TIMEOUT_DIVISOR = 10;
 
     /// All records from the requested offset until `next`, except those before `logStart`.
@@ -57,7 +59,6 @@ final class BatchFetcher implements AutoCloseable {
     private static final class Leader {
         final FetchConnections connections;
         long throttledUntilMs = Long.MIN_VALUE;
-        boolean isStalled;
 
         Leader(FetchConnections connections) {
             this.connections = connections;
@@ -69,6 +70,11 @@ final class BatchFetcher implements AutoCloseable {
     private final ComparisonOptions options;
     private final RateLimiter rate = new RateLimiter(0, Long.MAX_VALUE);
     private final Map<PeerAddress, Leader> leaders = new LinkedHashMap<>();
+
+    /// The IDs of the leaders at which the last read has timed out. Partitions without a leader
+    /// share the ID -1.
+    private final Set<Integer> stalled = new HashSet<>();
+
     private long refreshAtMs = Long.MIN_VALUE;
     private long readBytes;
 
@@ -142,14 +148,15 @@ final class BatchFetcher implements AutoCloseable {
         }
 
         CompletableFuture<Chunk> run() {
-            Leader first = leaderOf(partition);
-            int divisor = first != null && first.isStalled ? STALLED_TIMEOUT_DIVISOR : 1;
+            int leaderId = cluster.view().leader(partition).id();
+            int divisor = stalled.contains(leaderId) ? STALLED_TIMEOUT_DIVISOR : 1;
             return new Retry(cluster.loop(), clock, options.timeoutMs() / divisor, _ -> {})
                     .run(this::attempt)
                     .whenComplete((_, failure) -> {
-                        if (first != null) {
-                            first.isStalled =
-                                    failure != null && MirrorException.isRetriable(failure);
+                        if (failure != null && MirrorException.isRetriable(failure)) {
+                            stalled.add(leaderId);
+                        } else {
+                            stalled.remove(leaderId);
                         }
                     });
         }

@@ -7,6 +7,7 @@ import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,6 +163,18 @@ class UnreliableReadsTest extends MirroredPair {
 
         assertThat(compare()).containsExactly("unverified records");
         assertThat(messages().getFirst()).endsWith("The partition has no leader");
+    }
+
+    @Test
+    void doesNotSpendTheWholeTimeoutOnEachPartitionWithoutALeader() {
+        mirrored("a=1");
+        sourceTopic.logs.addAll(Collections.nCopies(319, original));
+        targetTopic.logs.addAll(Collections.nCopies(319, copy));
+        source.beforeFetch = () -> sourceTopic.leader = -1;
+        long startMs = loop.monotonicMs();
+
+        assertThat(compare()).hasSize(320).containsOnly("unverified records");
+        assertThat(loop.monotonicMs() - startMs).isLessThan(4 * TIMEOUT_MS);
     }
 
     @Test
