@@ -55,7 +55,8 @@ final class CommitComparison {
     private final RemoteCluster source;
     private final RemoteCluster target;
     private final Map<TopicPartition, TargetState> states;
-    private final Set<String> listed = new TreeSet<>();
+    private final Set<String> listedBySource = new TreeSet<>();
+    private final Set<String> listedByTarget = new TreeSet<>();
 
     /// @param states the partitions whose offsets are compared
     CommitComparison(
@@ -67,34 +68,52 @@ final class CommitComparison {
 
     /// Returns all groups that either cluster has listed so far.
     Set<String> listed() {
+        var listed = new TreeSet<>(listedBySource);
+        listed.addAll(listedByTarget);
         return listed;
     }
 
     /// Compares once, and returns the findings of each selected group that has offsets for the
     /// partitions, or may have.
     CompletableFuture<Map<String, List<ComparisonFinding>>> compare(Predicate<String> selection) {
-        var to = new RemoteGroups(target);
         var from = new RemoteGroups(source);
-        return to.readWithShareGroups(selection)
+        return read(new RemoteGroups(target), selection, listedByTarget)
                 .thenCompose(copies ->
-                        from.readWithShareGroups(selection)
-                                .thenApply(originals -> {
-                                    listed.addAll(from.listed());
-                                    listed.addAll(to.listed());
-                                    Set<String> shareGroups = from.shareGroups();
-                                    var findings = new TreeMap<String, List<ComparisonFinding>>();
-                                    for (String id : listed) {
-                                        findings.compute(
-                                                id,
-                                                (_, _) ->
-                                                        compare(
-                                                                id,
-                                                                shareGroups.contains(id),
-                                                                originals,
-                                                                copies));
-                                    }
-                                    return findings;
-                                }));
+                        read(from, selection, listedBySource)
+                                .thenApply(originals ->
+                                        compare(from.shareGroups(), originals, copies)));
+    }
+
+    /// Reads the selected groups of one cluster, and adds all its groups to `listed`. A group that
+    /// was listed before and is now absent gets an error, because a broker also omits a group while
+    /// its coordinator changes.
+    private static CompletableFuture<Results<String, Map<TopicPartition, Committed>>> read(
+            RemoteGroups reader, Predicate<String> selection, Set<String> listed) {
+        return reader.readWithShareGroups(selection)
+                .thenApply(offsets -> {
+                    for (String id : listed) {
+                        if (selection.test(id) && !reader.listed().contains(id)) {
+                            offsets.fail(
+                                    id,
+                                    ErrorCode.GROUP_ID_NOT_FOUND,
+                                    "It is no longer listed, so compare again");
+                        }
+                    }
+                    listed.addAll(reader.listed());
+                    return offsets;
+                });
+    }
+
+    private Map<String, List<ComparisonFinding>> compare(
+            Set<String> shareGroups,
+            Results<String, Map<TopicPartition, Committed>> originals,
+            Results<String, Map<TopicPartition, Committed>> copies) {
+        var findings = new TreeMap<String, List<ComparisonFinding>>();
+        for (String id : listed()) {
+            findings.compute(
+                    id, (_, _) -> compare(id, shareGroups.contains(id), originals, copies));
+        }
+        return findings;
     }
 
     /// Returns null if the group has no offsets for the partitions.

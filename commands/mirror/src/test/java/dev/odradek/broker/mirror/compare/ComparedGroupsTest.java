@@ -87,6 +87,25 @@ class ComparedGroupsTest extends MirroredPair {
     }
 
     @Test
+    void keepsADifferenceOfAGroupThatTheSourceOmitsForAMoment() {
+        stopMirror();
+        commit(source, "billing", 5);
+        loop.schedule(2_500, source.groups::clear);
+        loop.schedule(4_500, () -> commit(source, "billing", 5));
+
+        assertThat(compare()).containsExactly("difference group-offsets");
+    }
+
+    @Test
+    void doesNotVouchForADifferingGroupThatDisappears() {
+        commit(target, "billing", 5);
+        loop.schedule(2_500, target.groups::clear);
+
+        assertThat(compare()).containsExactly("unverified group-offsets");
+        assertThat(messages().getFirst()).contains("on the target: It is no longer listed");
+    }
+
+    @Test
     void ignoresOtherTopicsAndGroups() {
         target.groups.put(
                 "billing", Map.of(new TopicPartition("other", 0), new Committed(1, "", -1)));
