@@ -196,7 +196,7 @@ final class CommitComparison {
             TopicPartition first = partitions.getFirst();
             boolean withMetadata = mismatch == Mismatch.METADATA;
             detail +=
-                    ", in %s. In %s it has %s on the target, and %s on the source"
+                    ", in %s. In %s it has %s on the target, and %s on the source. Correct that on the target, or leave it out with --exclude-groups"
                             .formatted(
                                     counted(partitions.size(), "partition"),
                                     first,

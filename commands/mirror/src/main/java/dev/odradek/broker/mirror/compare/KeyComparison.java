@@ -43,8 +43,8 @@ final class KeyComparison {
                 .thenAccept(first -> keys.retain(key -> first.cause(key) != null))
                 .thenCompose(_ ->
                         keys.size() == 0
-                                ? completedFuture(true)
-                                : read(keys).thenApply(second -> second.report(keys.size())));
+                                ? completedFuture(null)
+                                : read(keys).thenAccept(second -> second.report(keys.size())));
     }
 
     private CompletableFuture<Reading> read(KeyHashes keys) {
@@ -62,7 +62,7 @@ final class KeyComparison {
         private final LatestRecords source;
         private final LatestRecords target;
 
-        /// The offset from which retention has left both logs alone.
+        /// The higher of both log start offsets. Retention has deleted the earlier records.
         private final long floor;
 
         Reading(LatestRecords source, LatestRecords target) {
@@ -71,7 +71,7 @@ final class KeyComparison {
             this.floor = Math.max(source.logStart(), target.logStart());
         }
 
-        boolean report(int keyCount) {
+        void report(int keyCount) {
             for (int key = 0; key < keyCount; key++) {
                 if (cause(key) instanceof Cause cause) {
                     long later = Math.max(source.offset(key, floor), target.offset(key, floor));
@@ -79,7 +79,6 @@ final class KeyComparison {
                             cause, cause == Cause.DELETED_KEY ? target.offset(key, floor) : later);
                 }
             }
-            return true;
         }
 
         /// Returns null if the key does not differ.

@@ -140,7 +140,8 @@ final class LatestRecords {
         return entries[key] == AFTER_RANGE;
     }
 
-    /// Whether an open transaction has a tombstone for the key.
+    /// Whether an open transaction has a tombstone for the key, or a record after the range, which
+    /// may be one.
     boolean hasUncommittedTombstone(int key) {
         return uncommitted.values().stream()
                 .map(written -> written.get(key))

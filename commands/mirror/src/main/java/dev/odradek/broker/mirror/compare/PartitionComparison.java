@@ -113,7 +113,8 @@ final class PartitionComparison {
             return completedFuture(outcomes);
         }
         long first = outcomes.first();
-        return mergeAgain(range.startingAt(first), new KeyHashes(Long.MAX_VALUE, 1))
+        var noKeys = new KeyHashes(Long.MAX_VALUE, 1);
+        return mergeAgain(range.startingAt(first), noKeys)
                 .thenCompose(again ->
                         again.isEmpty() || again.first() == first
                                 ? completedFuture(again)

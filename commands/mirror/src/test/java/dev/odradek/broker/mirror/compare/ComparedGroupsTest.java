@@ -62,7 +62,7 @@ class ComparedGroupsTest extends MirroredPair {
 
         assertThat(messages())
                 .containsExactly(
-                        "Group billing would skip records on the target, in 1 partition. In orders-0 it has offset 6 on the target, and offset 5 on the source");
+                        "Group billing would skip records on the target, in 1 partition. In orders-0 it has offset 6 on the target, and offset 5 on the source. Correct that on the target, or leave it out with --exclude-groups");
     }
 
     @Test
