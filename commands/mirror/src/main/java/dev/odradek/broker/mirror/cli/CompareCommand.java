@@ -31,6 +31,11 @@ final class CompareCommand {
 
     private static final int KEYS_MAX = 1 << 29;
 
+    private static final String UNMATCHED =
+            "matches nothing in either cluster. Correct --topics, or grant the permission DESCRIBE";
+    private static final String NOTHING_COMPARED =
+            "matches nothing on the source, so nothing was compared. Correct --source or the selection, or grant the permission DESCRIBE";
+
     /// The progress at one moment, with the findings since the previous report.
     private record Report(ComparisonProgress progress, List<ComparisonFinding> findings) {}
 
@@ -75,7 +80,11 @@ final class CompareCommand {
             Report report = target.call(_ -> CompletableFuture.completedFuture(report(comparison)));
             print(report.findings);
             if (isDone) {
-                return printSummary(result.join());
+                ComparisonProgress total = result.join();
+                if (total.topics() == 0 && counts.keySet().stream().noneMatch(Verdict::isFailure)) {
+                    print(List.of(unverified(options.topics().toString(), NOTHING_COMPARED)));
+                }
+                return printSummary(total);
             }
             printProgress(report.progress, clock.monotonicMs() - startMs, output);
         }
@@ -85,17 +94,13 @@ final class CompareCommand {
         Selection selection = options.topics();
         var all = new TreeSet<>(MirroredTopics.select(source.connect(), Selection.ALL));
         all.addAll(MirroredTopics.select(target.connect(), Selection.ALL));
-        print(selection.unmatched(all).stream().map(CompareCommand::unmatched).toList());
+        print(selection.unmatched(all).stream().map(item -> unverified(item, UNMATCHED)).toList());
         all.removeIf(selection.negate());
         return all;
     }
 
-    private static ComparisonFinding unmatched(String item) {
-        return Subject.topic(item)
-                .finding(
-                        Verdict.UNVERIFIED,
-                        Kind.SELECTION,
-                        "matches nothing in either cluster. Correct --topics, or grant the permission DESCRIBE");
+    private static ComparisonFinding unverified(String selection, String detail) {
+        return Subject.topic(selection).finding(Verdict.UNVERIFIED, Kind.SELECTION, detail);
     }
 
     private ComparisonOptions settings() {

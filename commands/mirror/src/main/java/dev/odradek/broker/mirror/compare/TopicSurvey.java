@@ -143,7 +143,11 @@ final class TopicSurvey {
         RemoteMetadata.Topic original = from.view.topics().get(topic.subject.name());
         if (mirror == null) {
             if (original == null) {
-                topic.add(Verdict.NOTE, Kind.TOPIC, "exists only on the target", false);
+                topic.add(
+                        Verdict.NOTE,
+                        Kind.TOPIC,
+                        "exists only on the target, or the user may not describe it on the source",
+                        false);
             }
             return original != null;
         }

@@ -21,12 +21,15 @@ import dev.odradek.wire.message.DescribeProducersRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import net.sourceforge.argparse4j.inf.ArgumentParserException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs `describe`, `unblock-groups` and `stop` for a complete mirror `orders` without a copier.
-/// The group `shop` is at offset 4 in both clusters.
+/// Runs `describe`, `compare`, `unblock-groups` and `stop` for a complete mirror `orders` without a
+/// copier. The group `shop` is at offset 4 in both clusters.
 class StandbyCommandsTest {
     private static final long HOUR_MS = 3_600_000;
 
@@ -259,6 +262,24 @@ class StandbyCommandsTest {
         assertThat(output()).contains("topics that match .* were already writable");
     }
 
+    @ParameterizedTest
+    @CsvSource({"--topics=local, local", "--exclude-topics=orders, .* except orders"})
+    void compareFailsIfItHasComparedNothing(String option, String selection) throws Exception {
+        target.create("local", 1);
+        var options = options("compare", option);
+
+        var command =
+                new CompareCommand(
+                        client(source, 1_000), client(target, 1_000), options, loop, text);
+
+        assertThat(command.run()).isFalse();
+        assertThat(output())
+                .contains(
+                        "note: Topic local exists only on the target, or the user may not describe it",
+                        "unverified: Topic " + selection + " matches nothing on the source",
+                        "not compared: 1. Topics: 0");
+    }
+
     private void store(TopicMirror state) {
         copy.configs.put(TopicMirror.CONFIG, state.toString());
     }
@@ -283,16 +304,14 @@ class StandbyCommandsTest {
     }
 
     private void stop(Output output, String option) throws ArgumentParserException {
-        var options =
-                new MirrorOptions(
-                        MirrorOptions.parser(),
-                        "--source=a",
-                        "--target=b",
-                        "stop",
-                        "--topics=.*",
-                        option);
+        var options = options("stop", "--topics=.*", option);
         BlockingCluster from = options.isNow() ? null : client(source, 1_000);
         new StopCommand(from, client(target, 15_000), output).run(options, loop);
+    }
+
+    private static MirrorOptions options(String... arguments) throws ArgumentParserException {
+        var all = Stream.concat(Stream.of("--source=a", "--target=b"), Stream.of(arguments));
+        return new MirrorOptions(MirrorOptions.parser(), all.toArray(String[]::new));
     }
 
     /// Returns what was printed since the previous call.
