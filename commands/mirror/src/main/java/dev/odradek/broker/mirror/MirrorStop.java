@@ -131,7 +131,7 @@ public final class MirrorStop {
         }
     }
 
-    /// Includes the topics that an earlier stop has made writable, because it may have been
+    /// Includes the topics that an earlier [#now] has made writable, because it may have been
     /// interrupted before it reported them.
     private CompletableFuture<?> readOffsetsAges() {
         return OffsetsAge.read(target)
@@ -201,11 +201,20 @@ public final class MirrorStop {
                         step(
                                 "The topics are writable, but may be incomplete",
                                 copy::requireUnchanged))
+                .thenCompose(_ -> eraseOffsetsAges())
                 .thenApply(_ -> {
                     warnOfExclusions(source.view());
                     warnings.addAll(copy.warnings());
                     return result();
                 });
+    }
+
+    /// Keeps a later [#now] from reporting the age of a copy that this stop has superseded. A
+    /// [MirrorException] only makes that report too cautious, so it is ignored.
+    private CompletableFuture<?> eraseOffsetsAges() {
+        return OffsetsAge.erase(target, chosen.keySet())
+                .thenApply(_ -> "")
+                .exceptionally(MirrorException::reason);
     }
 
     private void choose(Map<String, TopicMirror> mirrors) {

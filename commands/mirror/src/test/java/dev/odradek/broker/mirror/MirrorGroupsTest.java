@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.mirror.cluster.ModelCluster;
+import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.groups.Committed;
 import dev.odradek.broker.mirror.groups.OffsetsAge;
 import dev.odradek.metadata.TopicMirror.Stage;
@@ -137,6 +138,16 @@ class MirrorGroupsTest extends TwoClusters {
         assertThat(mirror.offsetsAgeMs()).isBetween(100_000L, 105_000L);
         assertThat(requireNonNull(stopNow().offsetsAges().getFirst().copy()).timeMs())
                 .isBetween(hangsMs - 15_000, hangsMs);
+    }
+
+    @Test
+    void anImmediateStopReportsNoAgeForATopicWhoseOffsetsAPlannedStopHasCopied() {
+        source.create("payments", 5);
+        run();
+        stopAsPlanned(Selection.of("orders"), ALL);
+
+        assertThat(stopNow().offsetsAges()).flatMap(OffsetsAge::topics).containsExactly("payments");
+        assertThat(stopNow().offsetsAges()).flatMap(OffsetsAge::topics).containsExactly("payments");
     }
 
     @Test

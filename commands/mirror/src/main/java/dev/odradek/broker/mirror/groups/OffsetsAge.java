@@ -42,7 +42,16 @@ public record OffsetsAge(List<String> topics, @Nullable OffsetsCopy copy) {
         } else if (selection.length() > SELECTION_CHARS_MAX) {
             selection = selection.substring(0, SELECTION_CHARS_MAX) + "...";
         }
-        String note = new OffsetsCopy(timeMs, selection).toString();
+        return write(target, topics, new OffsetsCopy(timeMs, selection).toString());
+    }
+
+    /// Removes the recorded copies of `topics`.
+    public static CompletableFuture<?> erase(RemoteCluster target, Collection<String> topics) {
+        return write(target, topics, "");
+    }
+
+    private static CompletableFuture<?> write(
+            RemoteCluster target, Collection<String> topics, String note) {
         var notes = new TreeMap<TopicPartition, String>();
         topics.forEach(topic -> notes.put(new TopicPartition(topic, 0), note));
         return Notes.write(target, MirrorNote.OFFSETS_COPY, notes);
