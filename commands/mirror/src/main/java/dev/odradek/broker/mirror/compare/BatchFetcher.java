@@ -21,14 +21,17 @@ import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Reads batches from the partition leaders of one cluster. A read either advances, with evidence
-/// for every offset that it passes, or fails: an empty response alone is never taken for a gap.
+/// Reads batches from the partition leaders of one cluster. A read either advances or fails. It
+/// passes an offset without a record only if the leader returns a later batch or log start, or if
+/// the offset is in a [TrailingGap], which is likely but not proven to be empty.
 ///
 /// Each request names one partition, because only the first partition of a request is sure to get a
 /// batch, or a read from tiered storage.
@@ -42,8 +45,8 @@ final class BatchFetcher implements AutoCloseable {
     private static final int THROTTLED_RESPONSES_MAX = 20;
     private static final long REFRESH_INTERVAL_MS = 500;
 
-    /// Divides the timeout at a broker at which the last read has timed out, so that its other
-    /// partitions do not each take the whole timeout.
+    /// Divides the timeout at a [#stalled] leader, so that its other partitions do not each take
+    /// the whole timeout.
     private static final int STALLED_TIMEOUT_DIVISOR = 10;
 
     /// All records from the requested offset until `next`, except those before `logStart`.
@@ -56,7 +59,6 @@ final class BatchFetcher implements AutoCloseable {
     private static final class Leader {
         final FetchConnections connections;
         long throttledUntilMs = Long.MIN_VALUE;
-        boolean isStalled;
 
         Leader(FetchConnections connections) {
             this.connections = connections;
@@ -68,6 +70,11 @@ final class BatchFetcher implements AutoCloseable {
     private final ComparisonOptions options;
     private final RateLimiter rate = new RateLimiter(0, Long.MAX_VALUE);
     private final Map<PeerAddress, Leader> leaders = new LinkedHashMap<>();
+
+    /// The IDs of the leaders at which the last read has timed out. Partitions without a leader
+    /// share the ID -1.
+    private final Set<Integer> stalled = new HashSet<>();
+
     private long refreshAtMs = Long.MIN_VALUE;
     private long readBytes;
 
@@ -141,14 +148,15 @@ final class BatchFetcher implements AutoCloseable {
         }
 
         CompletableFuture<Chunk> run() {
-            Leader first = leaderOf(partition);
-            int divisor = first != null && first.isStalled ? STALLED_TIMEOUT_DIVISOR : 1;
+            int leaderId = cluster.view().leader(partition).id();
+            int divisor = stalled.contains(leaderId) ? STALLED_TIMEOUT_DIVISOR : 1;
             return new Retry(cluster.loop(), clock, options.timeoutMs() / divisor, _ -> {})
                     .run(this::attempt)
                     .whenComplete((_, failure) -> {
-                        if (first != null) {
-                            first.isStalled =
-                                    failure != null && MirrorException.isRetriable(failure);
+                        if (failure != null && MirrorException.isRetriable(failure)) {
+                            stalled.add(leaderId);
+                        } else {
+                            stalled.remove(leaderId);
                         }
                     });
         }
@@ -197,9 +205,10 @@ final class BatchFetcher implements AutoCloseable {
                             .flatMap(topic -> topic.partitions().stream())
                             .findFirst()
                             .orElse(null);
+            ByteBuf records = BufferedRecords.bufferOf(data == null ? null : data.records());
             if (response.throttleTimeMs() > 0) {
                 leader.throttledUntilMs = clock.monotonicMs() + response.throttleTimeMs();
-                if (data == null || (data.errorCode() == 0 && !records(data).isReadable())) {
+                if (data == null || (data.errorCode() == 0 && !records.isReadable())) {
                     if (++throttledResponses < THROTTLED_RESPONSES_MAX) {
                         return attempt();
                     }
@@ -215,7 +224,7 @@ final class BatchFetcher implements AutoCloseable {
             ErrorCode error = ErrorCode.of(data.errorCode());
             return switch (error) {
                 case NONE ->
-                        records(data).isReadable() ? completedFuture(copy(data)) : onEmpty(data);
+                        records.isReadable() ? completedFuture(copy(data, records)) : onEmpty(data);
                 case OFFSET_OUT_OF_RANGE -> skipDeleted();
                 case TOPIC_AUTHORIZATION_FAILED ->
                         throw failure("The user needs the permission READ on the topic", true);
@@ -223,15 +232,8 @@ final class BatchFetcher implements AutoCloseable {
             };
         }
 
-        private static ByteBuf records(PartitionData data) {
-            return data.records() instanceof BufferedRecords(ByteBuf records)
-                    ? records
-                    : Unpooled.EMPTY_BUFFER;
-        }
-
         /// Copies the batches of a response, up to the first that is truncated or corrupt.
-        private Chunk copy(PartitionData data) {
-            ByteBuf records = records(data);
+        private Chunk copy(PartitionData data, ByteBuf records) {
             readBytes += records.readableBytes();
             if (options.bytesPerSecond() > 0) {
                 rate.count(records.readableBytes(), options.bytesPerSecond(), clock.nanoTime());
@@ -263,7 +265,7 @@ final class BatchFetcher implements AutoCloseable {
             boolean hasWaitedLong = emptyResponses++ > 0;
             var gap = new Chunk(Unpooled.EMPTY_BUFFER, end, data.logStartOffset(), end);
             CompletableFuture<Boolean> isGap =
-                    mayEndInGap && hasWaitedLong && data.preferredReadReplica() < 0
+                    mayEndInGap && hasWaitedLong
                             ? new TrailingGap(cluster, partition, offset).isConfirmed()
                             : completedFuture(false);
             return isGap.thenApply(isConfirmed -> {

@@ -62,7 +62,7 @@ class ComparedGroupsTest extends MirroredPair {
 
         assertThat(messages())
                 .containsExactly(
-                        "Group billing would skip records on the target, in 1 partition. In orders-0 it has offset 6 on the target, and offset 5 on the source");
+                        "Group billing would skip records on the target, in 1 partition. In orders-0 it has offset 6 on the target, and offset 5 on the source. Correct that on the target, or leave it out with --exclude-groups");
     }
 
     @Test
@@ -84,6 +84,25 @@ class ComparedGroupsTest extends MirroredPair {
         loop.schedule(3_000, () -> commit(source, "billing", 5));
 
         assertThat(compare()).isEmpty();
+    }
+
+    @Test
+    void keepsADifferenceOfAGroupThatTheSourceOmitsForAMoment() {
+        stopMirror();
+        commit(source, "billing", 5);
+        loop.schedule(2_500, source.groups::clear);
+        loop.schedule(4_500, () -> commit(source, "billing", 5));
+
+        assertThat(compare()).containsExactly("difference group-offsets");
+    }
+
+    @Test
+    void doesNotVouchForADifferingGroupThatDisappears() {
+        commit(target, "billing", 5);
+        loop.schedule(2_500, target.groups::clear);
+
+        assertThat(compare()).containsExactly("unverified group-offsets");
+        assertThat(messages().getFirst()).contains("on the target: It is no longer listed");
     }
 
     @Test
