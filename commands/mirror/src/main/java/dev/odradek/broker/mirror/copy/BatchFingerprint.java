@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Identifies a batch, so that the last batch of a copy can be compared with the source's. The
+/// Identifies a batch, so that the last batches of a copy can be compared with the source's. The
 /// comparison tolerates compaction, which removes different records from each replica.
 ///
 /// @param baseOffset negative for [#NONE] and [#UNREAD]
@@ -74,8 +74,13 @@ record BatchFingerprint(
         return crc.getValue();
     }
 
+    /// Whether the batch exists, but has no records.
+    boolean isEmpty() {
+        return baseOffset >= 0 && checksums.isEmpty();
+    }
+
     /// Whether the source's batch proves that the histories differ: it cannot be the origin of this
-    /// batch, which is the last one of the copy.
+    /// batch, which ends at `end`.
     ///
     /// @param original the source's first batch at or after the offsets of this one
     /// @param rewritten `original` as it would be copied
@@ -86,7 +91,7 @@ record BatchFingerprint(
         if ((original.isControl() ? original : batch).baseOffset() >= end) {
             return false;
         }
-        // The source's batch must end where the copy ends, because compaction keeps the last offset
+        // The source's batch must end where this one ends, because compaction keeps the last offset
         // of a batch, except in the old message formats.
         if (original.magic() == BatchLayout.MAGIC && original.nextOffset() != end) {
             return true;

@@ -8,11 +8,11 @@ enum CopyCall {
     READ_START,
     /// Reads the committed end of the copy.
     PROBE,
-    /// Reads the last batch of the copy.
+    /// Reads the last batch of the copy. If that is empty, also searches for the last records.
     READ_TAIL,
     /// Checks that the source has not truncated the last copied leader epoch.
     CHECK_EPOCH,
-    /// Reads the last copied batch from the source.
+    /// Reads the originals of those batches from the source.
     COMPARE,
     /// Fetches from the source at the end of the copy, to distinguish a source whose log is shorter
     /// than the copy from one whose high watermark only lags.

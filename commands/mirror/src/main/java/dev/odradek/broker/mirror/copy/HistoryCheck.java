@@ -8,14 +8,19 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.RecordBatchView;
+import io.netty.buffer.ByteBuf;
 
 /// Verifies once that a source partition has not diverged from its copy. Each step sends one
 /// [CopyCall], and is skipped if it has nothing to check.
 ///
 /// ```
-/// ReadingStart -> Probing -> ReadingTail -> CheckingEpoch -> Comparing -> CheckingTopic
-///                                 |                              |
-///                                 `-> DatingStart                `-> CheckingEnd
+/// ReadingStart -> Probing -> ReadingTail -> DatingStart
+///                                 |
+///      ,--------------------------'
+///      v
+/// CheckingEpoch -> LookingBack -> ComparingEarlier -> Comparing -> CheckingTopic
+///                                        |                |
+///                                        `----------------`-> CheckingEnd
 /// ```
 final class HistoryCheck {
     private sealed interface Step {}
@@ -29,6 +34,12 @@ final class HistoryCheck {
     private record ReadingTail(boolean isStartTrusted) implements Step {}
 
     private record CheckingEpoch(BatchFingerprint tail) implements Step {}
+
+    /// Searches for the copy's last records, because an empty last batch fits almost any history.
+    private record LookingBack(BatchFingerprint tail, LastRecordsSearch search) implements Step {}
+
+    private record ComparingEarlier(BatchFingerprint tail, LastRecordsSearch.Found earlier)
+            implements Step {}
 
     private record Comparing(BatchFingerprint tail) implements Step {}
 
@@ -61,9 +72,9 @@ final class HistoryCheck {
         return switch (step) {
             case ReadingStart _ -> CopyCall.READ_START;
             case Probing _ -> CopyCall.PROBE;
-            case ReadingTail _ -> CopyCall.READ_TAIL;
+            case ReadingTail _, LookingBack _ -> CopyCall.READ_TAIL;
             case CheckingEpoch _ -> CopyCall.CHECK_EPOCH;
-            case Comparing _, DatingStart _ -> CopyCall.COMPARE;
+            case ComparingEarlier _, Comparing _, DatingStart _ -> CopyCall.COMPARE;
             case CheckingEnd _ -> CopyCall.CHECK_END;
             case CheckingTopic _ -> CopyCall.CHECK_TOPIC;
         };
@@ -73,14 +84,17 @@ final class HistoryCheck {
     long offset() {
         return switch (step) {
             case ReadingTail _ -> known.end() - 1;
-            // Fetch from the batch's first offset: if the source has diverged, it may have no
-            // record at the last offset, and the fetch would return a later batch.
-            case Comparing(var tail) ->
-                    tail.baseOffset() < 0
-                            ? known.end() - 1
-                            : Math.max(tail.baseOffset(), known.sourceStart);
+            case LookingBack(_, var search) -> search.offset();
+            case ComparingEarlier(_, var earlier) -> offsetOf(earlier.batch());
+            case Comparing(var tail) -> tail.baseOffset() < 0 ? known.end() - 1 : offsetOf(tail);
             default -> known.next();
         };
+    }
+
+    /// Returns the first offset of a batch that the source has not deleted. If the source has
+    /// diverged, it may have no record at the last offset, and a fetch would return a later batch.
+    private long offsetOf(BatchFingerprint batch) {
+        return Math.max(batch.baseOffset(), known.sourceStart);
     }
 
     void onSent() {
@@ -113,10 +127,14 @@ final class HistoryCheck {
         if (step instanceof ReadingTail(boolean isStartTrusted)) {
             return readTail(fetched, isStartTrusted);
         }
+        if (step instanceof LookingBack(var tail, var search)) {
+            return lookBack(tail, search, fetched);
+        }
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
             return history.onOutOfRange(offset(), known.end());
         }
         return switch (step) {
+            case ComparingEarlier(var tail, var earlier) -> compareEarlier(tail, earlier, fetched);
             case Comparing(var tail) -> compare(tail, fetched);
             case DatingStart(var tail) -> dateStart(tail, fetched);
             case CheckingEnd _ -> {
@@ -192,23 +210,43 @@ final class HistoryCheck {
     }
 
     private StepResult beginComparison(BatchFingerprint tail) {
+        long commonStart = Math.max(known.sourceStart, known.targetStart);
+        if (tail.isEmpty() && commonStart < tail.baseOffset()) {
+            return continueWith(
+                    new LookingBack(tail, new LastRecordsSearch(commonStart, tail.baseOffset())));
+        }
         return known.sourceStart < known.end() ? continueWith(new Comparing(tail)) : checkTopic();
+    }
+
+    private StepResult lookBack(BatchFingerprint tail, LastRecordsSearch search, Fetched fetched) {
+        if (search.onFetched(fetched)) {
+            return StepResult.UNFINISHED;
+        }
+        LastRecordsSearch.Found earlier = search.found();
+        return continueWith(
+                earlier == null ? new Comparing(tail) : new ComparingEarlier(tail, earlier));
+    }
+
+    private StepResult compareEarlier(
+            BatchFingerprint tail, LastRecordsSearch.Found earlier, Fetched fetched) {
+        RecordBatchView batch = fetched.firstBatch();
+        if (batch == null) {
+            return withoutOriginal(fetched);
+        }
+        ByteBuf rewritten = rewrite(batch, fetched).bytes();
+        return earlier.batch().contradicts(batch, rewritten, earlier.end(), topic.isCompacted())
+                ? differsBefore(earlier.end())
+                : continueWith(new Comparing(tail));
     }
 
     private StepResult compare(BatchFingerprint tail, Fetched fetched) {
         RecordBatchView batch = fetched.firstBatch();
         if (batch == null) {
-            return fetched.highWatermark() < known.end()
-                    ? continueWith(new CheckingEnd())
-                    : fetched.withoutBatch(offset());
+            return withoutOriginal(fetched);
         }
-        RewrittenBatches first =
-                requireNonNull(
-                        RewrittenBatches.rewrite(
-                                batch.slice(), 0, fetched.leaderEpoch(), topic.mirror()));
+        RewrittenBatches first = rewrite(batch, fetched);
         if (tail.contradicts(batch, first.bytes(), known.end(), topic.isCompacted())) {
-            return StepResult.halt(
-                    "the source's records before offset %s differ from the copy", known.end());
+            return differsBefore(known.end());
         }
         if (first.end() == known.end()) {
             if (tail.equals(BatchFingerprint.UNREAD)) {
@@ -220,6 +258,22 @@ final class HistoryCheck {
         }
         known.onSourceEnd(fetched.highWatermark(), clock.monotonicMs());
         return fetched.hasTopicId() ? pass() : checkTopic();
+    }
+
+    private StepResult withoutOriginal(Fetched fetched) {
+        return fetched.highWatermark() < known.end()
+                ? continueWith(new CheckingEnd())
+                : fetched.withoutBatch(offset());
+    }
+
+    private RewrittenBatches rewrite(RecordBatchView batch, Fetched fetched) {
+        return requireNonNull(
+                RewrittenBatches.rewrite(batch.slice(), 0, fetched.leaderEpoch(), topic.mirror()));
+    }
+
+    private static StepResult differsBefore(long offset) {
+        return StepResult.halt(
+                "the source's records before offset %s differ from the copy", offset);
     }
 
     /// Checks the topic ID last. If it is still the same, all earlier responses were about the

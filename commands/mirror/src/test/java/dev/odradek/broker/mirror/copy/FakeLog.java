@@ -50,6 +50,15 @@ final class FakeLog {
         return add(bytes);
     }
 
+    /// Appends a batch whose record was removed.
+    FakeLog appendEmpty() {
+        ByteBuf bytes = Unpooled.buffer();
+        try (var batch = new RecordBatchBuilder(bytes, Codec.NONE)) {
+            batch.baseOffset(end).leaderEpoch(epoch).lastOffset(end).finish();
+        }
+        return add(bytes);
+    }
+
     FakeLog appendTransactional(long producerId, String value) {
         return appendAs(
                 producerId, batch -> batch.append(timestampMs, null, value.getBytes(UTF_8)));
