@@ -32,7 +32,7 @@ public final class PlantedLog {
         return log.highWatermark(highWatermark);
     }
 
-    public static long noneUnstable(ProducerStates producers) {
+    public static long noneUnstable(ProducerStates producers, long logStartOffset) {
         return -1;
     }
 

@@ -350,12 +350,12 @@ final class LogState {
     /// producer state.
     void updateFirstUnstableOffset() {
         synchronized (producers) {
-            long first = producers.firstUnstableOffset();
+            long first = producers.firstUnstableOffset(startOffset);
             long unstable = first < 0 ? -1 : Math.max(first, startOffset);
             if (unstable != firstUnstableOffset) {
                 firstUnstableOffset = unstable;
             }
-            long oldestMs = first < 0 ? -1 : producers.oldestTransactionMs();
+            long oldestMs = first < 0 ? -1 : producers.oldestTransactionMs(startOffset);
             if (oldestMs != oldestTransactionMs) {
                 oldestTransactionMs = oldestMs;
             }

@@ -8,6 +8,7 @@ import dev.odradek.log.index.TransactionIndex;
 import dev.odradek.log.node.TestNode;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class TransactionsTest {
+    private static final long COPIED = CopyWrite.PRODUCER_ID_MIN;
+
     @TempDir Path path;
     private TestNode node;
     private PartitionLog log;
@@ -116,6 +119,51 @@ final class TransactionsTest {
         assertThat(abortedFrom(0)).containsExactly(new AbortedTransaction(1, 0, 1, 2));
         end(2, 0, true, 5);
         assertThat(log.lastStableOffset()).isEqualTo(4);
+    }
+
+    @Test
+    void copiedTransactionHoldsLastStableOffsetUntilItsLastRecordIsDeleted() {
+        append(batch().producer(COPIED, 0, 0).transactional().of("a", "b"));
+        append(batch().of("c"));
+        append(batch().producer(COPIED + 1, 0, 0).transactional().of("d"));
+        append(batch().of("e"));
+
+        log.deleteRecordsBefore(1);
+        assertThat(log.lastStableOffset()).isEqualTo(1);
+        log.deleteRecordsBefore(2);
+        assertThat(log.lastStableOffset()).isEqualTo(3);
+        log.deleteRecordsBefore(4);
+        assertThat(log.lastStableOffset()).isEqualTo(5);
+        assertThat(log.oldestTransactionMs()).isEqualTo(-1);
+
+        log = node.restart();
+        log.highWatermark(5);
+        assertThat(log.lastStableOffset()).isEqualTo(5);
+        assertThat(log.activeProducers())
+                .extracting(ActiveProducer::transactionFirstOffset)
+                .containsExactlyInAnyOrder(0L, 3L);
+    }
+
+    @Test
+    void laterRecordsOfADeletedCopiedTransactionAreUndecidedUntilItsMarker() {
+        append(batch().producer(COPIED, 0, 0).transactional().of("a"));
+        append(batch().of("b"));
+        log.deleteRecordsBefore(1);
+
+        append(batch().producer(COPIED, 0, 1).transactional().of("c"));
+        assertThat(log.lastStableOffset()).isLessThanOrEqualTo(2);
+        end(COPIED, 0, false, 5);
+        assertThat(log.lastStableOffset()).isEqualTo(4);
+        assertThat(abortedFrom(1)).containsExactly(new AbortedTransaction(COPIED, 0, 3, 4));
+    }
+
+    @Test
+    void deletedTransactionOfThisClusterHoldsLastStableOffsetAsInKafka() {
+        append(batch().producer(COPIED - 1, 0, 0).transactional().of("a"));
+        append(batch().of("b"));
+        log.deleteRecordsBefore(1);
+
+        assertThat(log.lastStableOffset()).isEqualTo(1);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.odradek.metadata;
 
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,8 @@ public record TopicMirror(
     public static final int DEFAULT_SIZE_LIMIT = -1;
     public static final long NEVER = -1;
 
-    /// The lowest producer ID of a copied batch. No cluster issues IDs this high.
-    public static final long PRODUCER_ID_MIN = 1L << 62;
+    /// The lowest result of [#shift].
+    public static final long PRODUCER_ID_MIN = CopyWrite.PRODUCER_ID_MIN;
 
     /// The distance between the source's highest leader epoch and the first one of a new mirror.
     public static final int EPOCH_DISTANCE = 1 << 20;

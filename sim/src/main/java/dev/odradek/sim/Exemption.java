@@ -445,7 +445,7 @@ public enum Exemption {
 
     // The schema registry
     MIRROR_LOST_RECORDS(
-            "MirrorMatchesSource, NoSilentGap, OneWriter, ProducerIdsApart, OffsetsBehindData, PlannedStopLosesNothing, StopNamesEveryDifference, StopEndsTransactions, MirrorHaltsOnlyWithCause",
+            "MirrorMatchesSource, NoSilentGap, OneWriter, ProducerIdsApart, OffsetsBehindData, PlannedStopLosesNothing, StopNamesEveryDifference, StopEndsTransactions, MirrorBecomesStable, MirrorHaltsOnlyWithCause",
             "a mirror or its group offsets, once the target has lost committed records as permitted",
             "The source may no longer have them, and nothing is copied after the stop"),
     SOURCE_LOST_RECORDS(
@@ -456,11 +456,6 @@ public enum Exemption {
             "OffsetsBehindData",
             "the output in a mirror that the operator has stopped with --now, while others are still copied",
             "That gives up its missing records, as mirroring.md states"),
-    DELETED_TRANSACTION_FORGOTTEN(
-            "StopEndsTransactions, NoSilentGap",
-            "an open transaction of a mirror, all of whose records are below the log start offset",
-            "As in Kafka, a leader that has restarted no longer lists it. If another replica still has it and leads later, it is reported as hanging"),
-
     COMPARED_BATCH_GONE(
             "NoSilentGap",
             "a source that has no batch where the last copied one was, after an unclean election, or after it was recreated without a topic ID and has reached its earlier leader epochs; such a topic also if nothing is copied yet",

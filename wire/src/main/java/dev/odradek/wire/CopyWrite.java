@@ -31,6 +31,9 @@ public record CopyWrite(int leaderEpoch, long endOffset) {
     /// producers.
     public static final long END_OFFSET_MAX = 1L << 62;
 
+    /// The lowest producer ID of a copied batch. No cluster issues IDs this high.
+    public static final long PRODUCER_ID_MIN = 1L << 62;
+
     public static final ErrorCode WRONG_POSITION = ErrorCode.OFFSET_OUT_OF_RANGE;
     public static final ErrorCode PARTIAL = ErrorCode.THROTTLING_QUOTA_EXCEEDED;
     public static final ErrorCode NOT_COPYING = ErrorCode.POLICY_VIOLATION;

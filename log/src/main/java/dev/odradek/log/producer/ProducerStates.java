@@ -5,6 +5,7 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.ProducerUpdate.TransactionalBatch;
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
@@ -354,11 +355,8 @@ public final class ProducerStates {
 
     /// Returns the first offset of the earliest transaction that `read_committed` consumers must
     /// wait for, or -1 if no transaction is undecided.
-    public synchronized long firstUnstableOffset() {
-        long first = Long.MAX_VALUE;
-        if (!openTransactions.isEmpty()) {
-            first = openTransactions.firstKey();
-        }
+    public synchronized long firstUnstableOffset(long logStartOffset) {
+        long first = oldestOpenTransaction(logStartOffset);
         if (!unreplicatedEnds.isEmpty()) {
             first = Math.min(first, unreplicatedEnds.firstKey());
         }
@@ -367,13 +365,32 @@ public final class ProducerStates {
 
     /// Returns the last write time, in epoch ms, of the producer with the oldest open transaction,
     /// or -1 if no transaction is open.
-    public long oldestTransactionMs() {
-        if (openTransactions.isEmpty()) {
-            return -1;
-        }
-        Long producerId = openTransactions.get(openTransactions.firstKey());
+    public long oldestTransactionMs(long logStartOffset) {
+        Long producerId = openTransactions.get(oldestOpenTransaction(logStartOffset));
         ProducerEntry producer = producerId == null ? null : producers.get(producerId);
         return producer == null ? -1 : producer.lastTimestampMs();
+    }
+
+    /// Returns the first offset of the oldest open transaction that is not [#isDeletedCopy], or
+    /// `Long.MAX_VALUE` if there is none.
+    private long oldestOpenTransaction(long logStartOffset) {
+        Long first = openTransactions.isEmpty() ? null : openTransactions.firstKey();
+        while (first != null && isDeletedCopy(openTransactions.get(first), logStartOffset)) {
+            first = openTransactions.higherKey(first);
+        }
+        return first == null ? Long.MAX_VALUE : first;
+    }
+
+    /// Whether a producer's batches were copied from another cluster, and are all deleted.
+    ///
+    /// Consumers must not wait for its open transaction, which may never get a marker: it has no
+    /// coordinator here, and a replica that has restarted or is new may not list it for the copier
+    /// to abort. It stays open nevertheless, because further batches may be copied, and because
+    /// Kafka replicas need the marker if there can be one.
+    private boolean isDeletedCopy(long producerId, long logStartOffset) {
+        return producerId >= CopyWrite.PRODUCER_ID_MIN
+                && producers.get(producerId) instanceof ProducerEntry producer
+                && producer.lastOffset() < logStartOffset;
     }
 
     /// Removes the producers that have been idle for too long and have no open transaction.

@@ -248,7 +248,7 @@ final class ProducerStatesTest {
         again.snapshots().addAll(List.of(3L));
         again.reload(0, 3, 1_000);
         assertThat(again.endOffset()).isEqualTo(3);
-        assertThat(again.firstUnstableOffset()).isEqualTo(2);
+        assertThat(again.firstUnstableOffset(0)).isEqualTo(2);
         assertThat(append(again, batch().at(500).producer(1, 3, 5).of("a", "b")))
                 .isInstanceOf(ProducerDecision.Duplicate.class);
     }

@@ -126,10 +126,10 @@ final class ProducerTransactionsTest {
         log.commit(1, 0);
 
         states.highWatermark(1);
-        assertThat(states.firstUnstableOffset()).isZero();
+        assertThat(states.firstUnstableOffset(0)).isZero();
 
         states.highWatermark(2);
-        assertThat(states.firstUnstableOffset()).isEqualTo(-1);
+        assertThat(states.firstUnstableOffset(0)).isEqualTo(-1);
     }
 
     @Test
@@ -139,7 +139,7 @@ final class ProducerTransactionsTest {
 
         states.logStartOffset(2);
 
-        assertThat(states.firstUnstableOffset()).isEqualTo(-1);
+        assertThat(states.firstUnstableOffset(0)).isEqualTo(-1);
     }
 
     @Test
@@ -147,10 +147,10 @@ final class ProducerTransactionsTest {
         log.replicate(transactional(1, 0, 0).at(10));
         log.replicate(transactional(2, 0, 0).at(20));
         log.replicate(transactional(1, 0, 1).at(30));
-        assertThat(states.oldestTransactionMs()).isEqualTo(30);
+        assertThat(states.oldestTransactionMs(0)).isEqualTo(30);
 
         log.commit(1, 0);
-        assertThat(states.oldestTransactionMs()).isEqualTo(20);
+        assertThat(states.oldestTransactionMs(0)).isEqualTo(20);
     }
 
     @ParameterizedTest

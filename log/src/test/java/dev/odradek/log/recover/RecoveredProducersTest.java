@@ -116,7 +116,7 @@ final class RecoveredProducersTest {
         log.trust = Trust.FLUSHED;
         log.start = LogStart.of(false, 2L, null);
 
-        assertThat(log.recover().producers().firstUnstableOffset()).isEqualTo(2);
+        assertThat(log.recover().producers().firstUnstableOffset(0)).isEqualTo(2);
     }
 
     @ParameterizedTest

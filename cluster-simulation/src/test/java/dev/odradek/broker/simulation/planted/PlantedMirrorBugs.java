@@ -150,6 +150,15 @@ public final class PlantedMirrorBugs {
                                             "onProducers",
                                             "put"))
                             .foundBy(MirroredPartition.NO_SILENT_GAP, LONG),
+                    bug(145, "DELETED_COPY_HOLDS_CONSUMERS")
+                            .describedAs(
+                                    "Consumers wait for a copied transaction whose records are all deleted")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.producer.ProducerStates",
+                                            "oldestOpenTransaction",
+                                            "isDeletedCopy"))
+                            .foundBy(MirroredPartition.BECOMES_STABLE, LONG),
                     bug(144, "RECREATED_TOPIC_TAKEN_FOR_EXPIRED")
                             .describedAs("A recreated topic that starts after the copy replaces it")
                             .plantedBy(

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Compares each batch that one partition of a mirror commits with the true history of the source.
@@ -33,6 +34,7 @@ public final class MirroredPartition {
     public static final NamedInvariant ONE_WRITER = NamedInvariant.of("OneWriter");
     public static final NamedInvariant STOP_ENDS_TRANSACTIONS =
             NamedInvariant.of("StopEndsTransactions");
+    public static final NamedInvariant BECOMES_STABLE = NamedInvariant.of("MirrorBecomesStable");
 
     /// The timestamp of the batches that clients write to the target. The source has only later
     /// ones.
@@ -45,11 +47,8 @@ public final class MirroredPartition {
     private final SourceCluster source;
     private final RecordCursor cursor = new RecordCursor(BATCH_BYTES_MAX);
 
-    /// The source's producer ID for each copied one.
-    private final Map<Long, Long> openTransactions = new TreeMap<>();
-
-    /// The offset after the last transactional batch of each copied producer ID.
-    private final Map<Long, Long> transactionEnds = new HashMap<>();
+    /// The last batch of each transaction that needs a marker, by copied producer ID.
+    private final Map<Long, SourceBatch> openTransactions = new TreeMap<>();
 
     /// The offset of each key's last value.
     private final Map<Long, Long> liveKeys = new HashMap<>();
@@ -62,15 +61,10 @@ public final class MirroredPartition {
     /// The offset at which the copy last continued after it had deleted all its records.
     private long continuedAt;
 
-    /// The latest log start offset of the source that the copy has followed.
-    private long followedStart;
-
-    /// Like [#followedStart], but from before the latest skip if that has caused it.
-    private long trimmedTo;
-
     private long start;
     private long end;
     private long copiedEnd;
+    private long lastStableOffset;
     private boolean hasClientWrite;
     private boolean hasOwnMarker;
     private long ownMarkerMs = Long.MIN_VALUE;
@@ -113,11 +107,6 @@ public final class MirroredPartition {
         if (log.logStartOffset() > start) {
             checkKeepsDeletedTopic(log.logStartOffset());
             start = log.logStartOffset();
-            if (source.hasHadStart(name, start)) {
-                boolean isSkip = last == null || start > last.nextOffset();
-                trimmedTo = isSkip ? followedStart : start;
-                followedStart = start;
-            }
         }
         if (log.highWatermark() > end) {
             ReplicaFiles.scan(
@@ -130,6 +119,33 @@ public final class MirroredPartition {
         if (start == end) {
             continuedAt = end;
         }
+        inspectTransactions(node, log);
+    }
+
+    /// A leader may forget a transaction whose records are all deleted, and then writes no marker
+    /// for it. So such a transaction must not hold the last stable offset of any leader.
+    private void inspectTransactions(ClusterNode node, PartitionLog log) {
+        Predicate<SourceBatch> isDeleted = batch -> batch.nextOffset() <= log.logStartOffset();
+        openTransactions
+                .entrySet()
+                .removeIf(open ->
+                        isDeleted.test(open.getValue())
+                                && log.activeProducer(open.getKey()) == null);
+        lastStableOffset = log.lastStableOffset();
+        boolean isCurrent =
+                log.logStartOffset() == start
+                        && log.highWatermark() == end
+                        && log.logEndOffset() == end;
+        ViolationException.check(
+                lastStableOffset >= copiedEnd
+                        || !isCurrent
+                        || !openTransactions.values().stream().allMatch(isDeleted)
+                        || hasLost(),
+                BECOMES_STABLE,
+                "%s on %s is stable only up to offset %d, although no later record is undecided",
+                log,
+                node,
+                lastStableOffset);
     }
 
     /// Checks that a recreated topic deletes no records that were copied from its predecessor.
@@ -242,8 +258,7 @@ public final class MirroredPartition {
             return;
         }
         if (batch.isTransactional()) {
-            openTransactions.put(batch.producerId(), original.writer.id());
-            transactionEnds.put(batch.producerId(), batch.nextOffset());
+            openTransactions.put(batch.producerId(), original);
         }
         List<Entry> needed = original.expiredTombstones.stream().filter(this::isLive).toList();
         List<Entry> entries = new ArrayList<>();
@@ -353,9 +368,8 @@ public final class MirroredPartition {
         long producerId = batch.writer.id();
         ViolationException.check(
                 !batch.isMarker()
-                        || openTransactions.entrySet().stream()
-                                .filter(open -> open.getValue() == producerId)
-                                .allMatch(open -> isDeleted(open.getKey(), trimmedTo))
+                        || openTransactions.values().stream()
+                                .noneMatch(open -> open.writer.id() == producerId)
                         || source.batchesByTimestamp.values().stream()
                                 .anyMatch(later ->
                                         later.log.equals(batch.log)
@@ -376,18 +390,13 @@ public final class MirroredPartition {
                                 && batch.baseOffset() < logStart);
     }
 
-    private boolean isDeleted(long producerId, long logStart) {
-        return Exemption.DELETED_TRANSACTION_FORGOTTEN.appliesIf(
-                requireNonNull(transactionEnds.get(producerId)) <= logStart);
-    }
-
     void checkNoOpenTransaction() {
         ViolationException.check(
-                openTransactions.keySet().stream().allMatch(id -> isDeleted(id, start))
-                        || hasLost(),
+                (openTransactions.isEmpty() && lastStableOffset >= copiedEnd) || hasLost(),
                 STOP_ENDS_TRANSACTIONS,
-                "%s is writable with open transactions of %s",
+                "%s is writable and stable up to offset %d, with open transactions of %s",
                 name,
+                lastStableOffset,
                 openTransactions);
     }
 }
