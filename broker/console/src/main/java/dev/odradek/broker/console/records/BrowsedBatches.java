@@ -8,7 +8,6 @@ import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +32,7 @@ final class BrowsedBatches {
 
     /// @param isCommitted whether the fetch had the isolation level `read_committed`
     BrowsedBatches(PartitionData data, long fetchOffset, boolean isCommitted) {
-        this.bytes =
-                data.records() instanceof BufferedRecords(ByteBuf records)
-                        ? records
-                        : Unpooled.EMPTY_BUFFER;
+        this.bytes = BufferedRecords.bufferOf(data.records());
         this.fetchOffset = fetchOffset;
         this.isCommitted = isCommitted;
         DamageTag damage = DamageTag.find(data);

@@ -271,9 +271,7 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
                     }
                     var result = response.responses().getFirst().partitions().getFirst();
                     check(result.errorCode(), "Fetch from " + id);
-                    return result.records() instanceof BufferedRecords(ByteBuf records)
-                            ? records
-                            : Unpooled.EMPTY_BUFFER;
+                    return BufferedRecords.bufferOf(result.records());
                 });
     }
 

@@ -19,7 +19,6 @@ import dev.odradek.wire.message.FetchRequest.FetchTopic;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -120,10 +119,7 @@ final class LeaderReads {
                 results.add(RecordScan.all(read, ScanResult.FAILED));
                 continue;
             }
-            ByteBuf batches =
-                    data.records() instanceof BufferedRecords(ByteBuf records)
-                            ? records
-                            : Unpooled.EMPTY_BUFFER;
+            ByteBuf batches = BufferedRecords.bufferOf(data.records());
             sizeBytes += batches.readableBytes();
             List<FetchResponse.AbortedTransaction> aborted =
                     Objects.requireNonNullElse(data.abortedTransactions(), List.of());

@@ -10,7 +10,6 @@ import dev.odradek.wire.message.FetchRequest.FetchTopic;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -119,10 +118,7 @@ final class FetchExchange extends Exchange {
 
     private void onResult(
             TopicPartition id, PartitionData result, boolean hasTopicId, boolean isThrottled) {
-        ByteBuf records =
-                result.records() instanceof BufferedRecords(ByteBuf bytes)
-                        ? bytes
-                        : Unpooled.EMPTY_BUFFER;
+        ByteBuf records = BufferedRecords.bufferOf(result.records());
         // A broker exempts the first batch of a response from the size limits, so those cannot
         // explain an empty result before it. A poll never counts as withheld, because a partition
         // that has records to fetch continues with FETCH.
