@@ -374,11 +374,11 @@ public final class ProducerStates {
     /// Returns the first offset of the oldest open transaction that is not [#isDeletedCopy], or
     /// `Long.MAX_VALUE` if there is none.
     private long oldestOpenTransaction(long logStartOffset) {
-        Long first = openTransactions.isEmpty() ? null : openTransactions.firstKey();
-        while (first != null && isDeletedCopy(openTransactions.get(first), logStartOffset)) {
-            first = openTransactions.higherKey(first);
+        Map.Entry<Long, Long> first = openTransactions.firstEntry();
+        while (first != null && isDeletedCopy(first.getValue(), logStartOffset)) {
+            first = openTransactions.higherEntry(first.getKey());
         }
-        return first == null ? Long.MAX_VALUE : first;
+        return first == null ? Long.MAX_VALUE : first.getKey();
     }
 
     /// Whether a producer's batches were copied from another cluster, and are all deleted.
