@@ -80,11 +80,14 @@ final class FollowerProgress {
         if (fetch.brokerEpoch() != brokerEpoch) {
             startAwaitedMs = NOT_WAITING;
         }
+        // A fetch that has waited is reported again. Its response ends with a segment, so a later
+        // log end may always be out of reach.
+        boolean isRepeated = fetch.endOffset() == endOffset && endOffset < leaderEndAtFetch;
         endOffset = fetch.endOffset();
         startOffset = fetch.startOffset();
         brokerEpoch = fetch.brokerEpoch();
         processEpoch = brokerEpoch == BrokerStates.UNKNOWN_EPOCH ? registeredEpoch : brokerEpoch;
-        if (!isEarlierEndInFlight(fetch)) {
+        if (!isRepeated && !isEarlierEndInFlight(fetch)) {
             leaderEndAtFetch = Math.max(leaderEndAtFetch, leaderEnd);
             fetchMs = nowMs;
         }

@@ -40,6 +40,16 @@ class FollowerProgressTest {
         assertThat(follower.caughtUpMs()).isEqualTo(200);
     }
 
+    @Test
+    void fetchThatHasWaitedKeepsTheLogEndOfItsArrivalAsItsGoal() {
+        fetch(0, 0, 10, 100);
+        fetch(0, 0, 30, 600);
+
+        fetch(15, 15, 30, 601);
+
+        assertThat(follower.caughtUpMs()).isEqualTo(100);
+    }
+
     @ParameterizedTest
     @CsvSource({"5, 0", "6, 400"})
     void lagIsZeroAtTheLogEnd(long leaderEnd, long sinceCaughtUpMs) {
