@@ -84,23 +84,24 @@ final class LateTopic {
         cluster.timeline.await(() -> replica.log().localStartOffset() > 0, NAME + " is tiered");
         onRollback.run();
         boolean keepsTopic = !random.nextBoolean();
-        boolean needsTiering = keepsTopic && !allReplicasHaveRecords();
+        int replicas = replica.replicationFactor();
+        boolean needsTiering = keepsTopic && replicasWithRecords() < replicas;
         rollBack(keepsTopic ? withoutTiering : withoutTopic);
         if (needsTiering) {
             // A replica that lacks the remote records asks the operator to enable tiering again.
             cluster.timeline.runFor(REACTION_MS);
-            repeatUntil(this::allReplicasHaveRecords, () -> admin.alter(NAME.topic(), TIERED));
+            repeatUntil(
+                    () -> replicasWithRecords() == replicas,
+                    () -> admin.alter(NAME.topic(), TIERED));
         }
         checkRemoteRecordsKept(id);
     }
 
-    private boolean allReplicasHaveRecords() {
-        long withRecords =
-                cluster.state.nodes().stream()
-                        .flatMap(node -> replicaOn(node).stream())
-                        .filter(replica -> replica.log().logEndOffset() > 0)
-                        .count();
-        return withRecords == cluster.setup.layout.replicas();
+    private long replicasWithRecords() {
+        return cluster.state.nodes().stream()
+                .flatMap(node -> replicaOn(node).stream())
+                .filter(replica -> replica.log().logEndOffset() > 0)
+                .count();
     }
 
     private void tierWithDamage(ClusterNode leader, PartitionLog log, RemotePartitionId id) {
