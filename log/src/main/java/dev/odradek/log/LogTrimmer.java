@@ -286,7 +286,8 @@ final class LogTrimmer {
             long keptEnd =
                     kept == null ? endOfSegmentsBefore(segments, index) : kept.lastOffset() + 1;
             long committed = Math.min(state.highWatermark, Math.min(offset, first.baseOffset()));
-            return Math.max(Math.max(keptEnd, committed), Math.min(offset, state.startOffset));
+            // A damaged base offset can put the end of a kept batch anywhere.
+            return Math.min(offset, Math.max(Math.max(keptEnd, committed), state.startOffset));
         } catch (DamagedSegmentException _) {
             // The truncation itself decides about the damage.
             return offset;

@@ -402,6 +402,14 @@ final class LogTruncationTest {
     }
 
     @Test
+    void safeEndIgnoresADamagedBaseOffset() throws IOException {
+        orders.append(3);
+        files.corruptByte(0, 0);
+
+        assertThat(log.endOfBatchesBefore(1)).isEqualTo(1);
+    }
+
+    @Test
     void safeEndLeavesDamageAndGapsToTheTruncation() throws IOException {
         orders.append(3);
         log.maintenance().skipTo(9);
