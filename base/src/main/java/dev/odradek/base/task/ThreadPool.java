@@ -94,6 +94,13 @@ final class ThreadPool implements WorkerPool {
     }
 
     @Override
+    public void executeLogging(Runnable task) {
+        if (!tryExecute(task)) {
+            task.run();
+        }
+    }
+
+    @Override
     public boolean runAndWait(Runnable task, long intervalMs, BooleanSupplier keepsWaiting) {
         var ended = new CompletableFuture<@Nullable Void>();
         execute(() -> {

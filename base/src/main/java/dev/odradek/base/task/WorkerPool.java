@@ -16,6 +16,13 @@ public interface WorkerPool extends TaskExecutor, AutoCloseable {
     @Override
     void execute(Runnable task);
 
+    /// Runs a task that writes log output. A closed pool runs it on the caller's thread, so that no
+    /// line is lost. So does a pool without real threads, because a simulation must not depend on
+    /// log levels.
+    default void executeLogging(Runnable task) {
+        task.run();
+    }
+
     /// Runs `task` on one of the pool's threads and waits while `keepsWaiting` is true. A pool
     /// without real threads runs it on the caller's thread.
     ///

@@ -1,5 +1,7 @@
 package dev.odradek.base.text;
 
+import java.util.HexFormat;
+
 /// Escapes untrusted text for log lines.
 public final class LogText {
     private static final int QUOTED_CHARS_MAX = 128;
@@ -17,7 +19,12 @@ public final class LogText {
     /// Returns a line that may contain untrusted text, truncated to 1024 characters and escaped as
     /// in [#quoted], except for quotes.
     public static String line(String text) {
-        return escaped(text, LINE_CHARS_MAX, false);
+        return line(text, LINE_CHARS_MAX);
+    }
+
+    /// Like [#line(String)], truncated to `charsMax` characters.
+    public static String line(String text, int charsMax) {
+        return escaped(text, charsMax, false);
     }
 
     private static String escaped(String text, int charsMax, boolean quotes) {
@@ -26,7 +33,7 @@ public final class LogText {
         for (int i = 0; i < length; i++) {
             char c = text.charAt(i);
             if (c < ' ' || c > '~') {
-                out.append(String.format("\\u%04x", (int) c));
+                out.append("\\u").append(HexFormat.of().toHexDigits(c));
             } else if (quotes && (c == '"' || c == '\\')) {
                 out.append('\\').append(c);
             } else {
