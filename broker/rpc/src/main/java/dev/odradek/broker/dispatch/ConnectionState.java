@@ -27,13 +27,14 @@ public final class ConnectionState {
     private final ListenerRole role;
     private final InetAddress clientAddress;
     private final TaskQueue loop;
-    private final boolean forwarded;
+    private final @Nullable ConnectionState forwarder;
     private final boolean internal;
     private volatile Principal principal = Principal.ANONYMOUS;
     private volatile ClientSoftware software =
             new ClientSoftware(UNKNOWN_SOFTWARE, UNKNOWN_SOFTWARE);
     private volatile boolean saslAuthenticated;
     private volatile boolean open = true;
+    private volatile boolean console;
     private volatile boolean awaitsAuthentication;
     private volatile @Nullable SSLSession tls;
     private volatile PrincipalBuilder.@Nullable CustomPrincipal customPrincipal;
@@ -54,7 +55,7 @@ public final class ConnectionState {
             ListenerRole role,
             InetAddress clientAddress,
             TaskQueue loop) {
-        this(id, listener, role, clientAddress, loop, false, false);
+        this(id, listener, role, clientAddress, loop, null, false);
     }
 
     private ConnectionState(
@@ -63,14 +64,14 @@ public final class ConnectionState {
             ListenerRole role,
             InetAddress clientAddress,
             TaskQueue loop,
-            boolean forwarded,
+            @Nullable ConnectionState forwarder,
             boolean internal) {
         this.id = id;
         this.listener = listener;
         this.role = role;
         this.clientAddress = clientAddress;
         this.loop = loop;
-        this.forwarded = forwarded;
+        this.forwarder = forwarder;
         this.internal = internal;
     }
 
@@ -83,7 +84,7 @@ public final class ConnectionState {
                 ListenerRole.BROKER,
                 InetAddress.getLoopbackAddress(),
                 loop,
-                false,
+                null,
                 true);
     }
 
@@ -96,14 +97,29 @@ public final class ConnectionState {
     /// principal and address of the original client. The returned state is not notified when the
     /// connection closes.
     public ConnectionState onBehalfOf(Principal client, InetAddress address) {
-        var state = new ConnectionState(id, listener, role, address, loop, true, false);
+        var state = new ConnectionState(id, listener, role, address, loop, this, false);
         state.principal = client;
         return state;
     }
 
     /// Whether another node forwarded the request on behalf of the client.
     public boolean isForwarded() {
-        return forwarded;
+        return forwarder != null;
+    }
+
+    /// The connection of the node that forwarded the request, or null if the client sent it itself.
+    public @Nullable ConnectionState forwarder() {
+        return forwarder;
+    }
+
+    /// Whether this is a user of this node's console. Unlike a client ID, no client can claim that.
+    public boolean isConsole() {
+        return console;
+    }
+
+    /// Must be called before the user's first request.
+    public void markAsConsole() {
+        console = true;
     }
 
     /// The connection ID, in Kafka's format:

@@ -1,5 +1,7 @@
 package dev.odradek.broker.peer;
 
+import java.util.regex.Pattern;
+
 /// The channel names for [PeerChannels#channel]. As in Kafka, each kind of inter-node traffic has
 /// its own connection.
 public final class ChannelNames {
@@ -63,7 +65,15 @@ public final class ChannelNames {
     /// The client ID of console requests to the broker in the same process.
     public static final String LOCAL_CONSOLE_CLIENT_ID = "odradek-console";
 
+    private static final Pattern MARKER_SENDER =
+            Pattern.compile(TRANSACTION_MARKERS + "-\\d{1,10}|broker-\\d{1,10}-txn-marker-sender");
+
     private ChannelNames() {}
+
+    /// Whether this is the client ID of a transaction coordinator of Odradek or Kafka.
+    public static boolean isMarkerSender(String clientId) {
+        return MARKER_SENDER.matcher(clientId).matches();
+    }
 
     /// Whether a fetch with this client ID comes from the console of this or another node.
     public static boolean isConsoleFetch(String clientId) {

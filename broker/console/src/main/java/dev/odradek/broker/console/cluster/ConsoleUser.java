@@ -39,6 +39,7 @@ public final class ConsoleUser {
     }
 
     private ConsoleUser(ConnectionState connection, @Nullable Identity identity, Clock clock) {
+        connection.markAsConsole();
         this.connection = connection;
         this.identity = identity;
         this.clock = clock;

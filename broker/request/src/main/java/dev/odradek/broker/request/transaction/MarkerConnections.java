@@ -5,7 +5,6 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.peer.ChannelNames;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import java.util.regex.Pattern;
 
 /// Recognizes the markers that a coordinator has given up on. A coordinator has one connection to
 /// each broker, and resends its markers after it has replaced that connection. If the first copy
@@ -13,12 +12,6 @@ import java.util.regex.Pattern;
 /// client implements KIP-890.
 @OwnedBy("its monitor")
 final class MarkerConnections {
-    /// The client IDs of Odradek's and Kafka's coordinators.
-    private static final Pattern COORDINATOR =
-            Pattern.compile(
-                    ChannelNames.TRANSACTION_MARKERS
-                            + "-\\d{1,10}|broker-\\d{1,10}-txn-marker-sender");
-
     private static final int COORDINATORS_MAX = 10_000;
 
     // The number of the newest connection by client ID, the least recently used first.
@@ -26,7 +19,7 @@ final class MarkerConnections {
 
     /// Notes a request, and returns whether its sender has already used a newer connection.
     synchronized boolean isSuperseded(RequestContext context) {
-        if (!COORDINATOR.matcher(context.clientId()).matches()) {
+        if (!ChannelNames.isMarkerSender(context.clientId())) {
             return false;
         }
         long number = context.connection().number();
