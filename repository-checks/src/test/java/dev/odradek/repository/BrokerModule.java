@@ -21,6 +21,7 @@ enum BrokerModule {
                     "broker.liveness",
                     "broker.node",
                     "broker.client",
+                    "broker.audit",
                     "broker.format"),
             CONFIG,
             RPC),

@@ -1,6 +1,8 @@
 package dev.odradek.broker.node;
 
 import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.broker.audit.RequestAuditLog;
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.controller.spi.ControllerContext;
@@ -22,17 +24,25 @@ import dev.odradek.wire.message.ControllerRegistrationResponse;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends this node's own requests to the active controller.
-public final class ControllerClient implements BrokerLifecycle.Controller {
+public final class ControllerClient implements BrokerLifecycle.Controller, TopicCreationChannel {
     private static final Logger log = LoggerFactory.getLogger(ControllerClient.class);
 
     private final ControllerChannel channel;
+    private final @Nullable RequestAuditLog audit;
 
+    /// Creates a client without an audit log.
     public ControllerClient(ControllerChannel channel) {
+        this(channel, null);
+    }
+
+    public ControllerClient(ControllerChannel channel, @Nullable RequestAuditLog audit) {
         this.channel = channel;
+        this.audit = audit;
     }
 
     @Override
@@ -67,6 +77,18 @@ public final class ControllerClient implements BrokerLifecycle.Controller {
     public void createTopics(
             CreateTopicsRequest request, Consumer<CreateTopicsResponse> onResponse) {
         send(Apis.CREATE_TOPICS, request, onResponse);
+    }
+
+    @Override
+    public void createTopics(
+            @Nullable RequestContext cause,
+            CreateTopicsRequest request,
+            Consumer<CreateTopicsResponse> onResponse) {
+        createTopics(
+                request,
+                cause == null || audit == null
+                        ? onResponse
+                        : audit.watchAutoCreation(cause, request, onResponse));
     }
 
     public void allocateProducerIds(

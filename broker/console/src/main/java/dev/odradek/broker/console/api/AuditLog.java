@@ -1,6 +1,7 @@
 package dev.odradek.broker.console.api;
 
 import dev.odradek.base.text.LogText;
+import dev.odradek.broker.audit.Actor;
 import dev.odradek.broker.config.LoggableValue;
 import dev.odradek.broker.config.setting.Password;
 import dev.odradek.broker.console.cluster.ConsoleUser;
@@ -72,31 +73,20 @@ final class AuditLog {
             ConsoleOperation.Action action,
             ConsoleUser user,
             Input input) {
-        String principal = LogText.line(user.connection().principal().toString());
-        String address = user.connection().clientAddress().getHostAddress();
+        Actor actor = Actor.of(user.connection().principal(), user.connection().clientAddress());
+        String name = "Console action " + path;
         String request = describe(input, details.of(input));
         try {
             JsonObject response = action.handle(user, input);
-            log.info(
-                    "Console action {} by {} from {} succeeded: {}, result {}",
-                    path,
-                    principal,
-                    address,
-                    request,
-                    response.toText());
+            log.info(actor.succeeded(name, request + ", result " + response.toText()));
             return response;
         } catch (RuntimeException e) {
-            // The error's message may quote a secret. The request is truncated because it needs no
-            // permission.
-            log.info(
-                    "Console action {} by {} from {} failed with {}: {}",
-                    path,
-                    principal,
-                    address,
+            Object error =
                     e instanceof ConsoleException known
                             ? known.error()
-                            : e.getClass().getSimpleName(),
-                    LogText.line(request));
+                            : e.getClass().getSimpleName();
+            // The request is truncated because it needs no permission.
+            log.info(actor.failed(name, error, LogText.line(request)));
             throw e;
         }
     }

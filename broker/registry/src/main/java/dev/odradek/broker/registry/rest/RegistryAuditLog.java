@@ -2,6 +2,7 @@ package dev.odradek.broker.registry.rest;
 
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.text.LogText;
+import dev.odradek.broker.audit.Actor;
 import dev.odradek.broker.registry.state.RegistryException;
 import dev.odradek.broker.registry.state.Subject;
 import dev.odradek.wire.Principal;
@@ -23,31 +24,22 @@ public record RegistryAuditLog(Principal principal, InetAddress address) {
     /// Keeps a long context from pushing the subject's name out of the line.
     private static final int CONTEXT_CHARS_MAX = 128;
 
+    private static final String ACTION = "Registry action ";
+
     void succeeded(String action, Call call, Object result) {
-        log.info(
-                "{} succeeded: {}, result {}",
-                describe(action),
-                input(call),
-                LogText.line(JsonText.of(result)));
+        String details = input(call) + ", result " + LogText.line(JsonText.of(result));
+        log.info(Actor.of(principal, address).succeeded(ACTION + action, details));
     }
 
     /// Omits the error's message, which may quote a schema.
     void failed(String action, Call call, Throwable failure) {
         Throwable cause = RegistryException.unwrap(failure);
-        String line =
-                "%s failed with %s: %s"
-                        .formatted(
-                                describe(action),
-                                cause instanceof RegistryException known
-                                        ? known.code()
-                                        : cause.getClass().getSimpleName(),
-                                input(call));
+        Object error =
+                cause instanceof RegistryException known
+                        ? known.code()
+                        : cause.getClass().getSimpleName();
+        String line = Actor.of(principal, address).failed(ACTION + action, error, input(call));
         failures.info(line.hashCode(), () -> line);
-    }
-
-    private String describe(String action) {
-        return "Registry action %s by %s from %s"
-                .formatted(action, LogText.line(principal.toString()), address.getHostAddress());
     }
 
     private static String input(Call call) {
