@@ -20,6 +20,7 @@ import dev.odradek.broker.net.NodeConnections;
 import dev.odradek.broker.net.NodeNetwork;
 import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.node.AdvertisedListeners;
+import dev.odradek.broker.node.AuditPart;
 import dev.odradek.broker.node.ControllerChannels;
 import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.DirectoryStalls;
@@ -151,7 +152,8 @@ final class Server {
                                 ? ControllerChannel.NONE
                                 : authorizer.guard(
                                         quotas.guard(authorizer.limit(controller.channel()))));
-        this.controllerClient = new ControllerClient(channels.active());
+        var audit = new AuditPart(node, config.get(OwnSettings.AUDIT_LOG_ENABLE));
+        this.controllerClient = new ControllerClient(channels.active(), audit.log());
         console.useController(channels.active());
         this.broker =
                 config.isBroker()
@@ -180,6 +182,7 @@ final class Server {
         this.common =
                 NodeParts.of(
                         console,
+                        audit,
                         dispatch,
                         legacy,
                         new ConfigHandlers(
@@ -199,7 +202,7 @@ final class Server {
                         broker == null ? NodeParts.of() : broker.parts(),
                         NodePart.subscribing(
                                 new MetadataChangeLogger(node.nodeId(), node.lifecycleQueue())));
-        connect(dispatch, quotas);
+        connect(dispatch, quotas, audit);
     }
 
     private void serveRegistry(@Nullable RegistryPart registry) {
@@ -215,10 +218,10 @@ final class Server {
     }
 
     /// Connects the parts to the metadata and to the listeners.
-    private void connect(DispatchPart dispatch, QuotasPart quotas) {
+    private void connect(DispatchPart dispatch, QuotasPart quotas, AuditPart audit) {
         all.subscribers().forEach(node.metadata().publisher()::subscribe);
         List<RequestHandler<?, ?>> handlers =
-                authorizer.authorization().guard(dispatch.complete(all.handlers()));
+                audit.watch(authorizer.authorization().guard(dispatch.complete(all.handlers())));
         if (controller != null) {
             handlers = controller.watchBrokers(handlers, core.connections().network().peers());
         }

@@ -4,6 +4,7 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.node.TopicCreationChannel;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.streams.StreamsTopicCreator;
 import dev.odradek.metadata.PrivilegedConfigs;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ public final class InternalTopicCreation implements StreamsTopicCreator {
     private final WorkerPool workers;
     private final Clock clock;
     private final TopicPermissions creatable;
-    private final BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller;
+    private final TopicCreationChannel controller;
     private final int timeoutMs;
 
     // Guarded by this.
@@ -59,7 +59,7 @@ public final class InternalTopicCreation implements StreamsTopicCreator {
             WorkerPool workers,
             Clock clock,
             TopicPermissions creatable,
-            BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller,
+            TopicCreationChannel controller,
             int timeoutMs) {
         this.workers = workers;
         this.clock = clock;
@@ -103,7 +103,7 @@ public final class InternalTopicCreation implements StreamsTopicCreator {
             }
             List<CreatableTopic> due = due(topics);
             if (!due.isEmpty()) {
-                send(due, heartbeatIntervalMs);
+                send(member, due, heartbeatIntervalMs);
             }
             return failuresOf(topics);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
@@ -112,10 +112,11 @@ public final class InternalTopicCreation implements StreamsTopicCreator {
         }
     }
 
-    private void send(List<CreatableTopic> due, int heartbeatIntervalMs) {
+    private void send(ClientContext member, List<CreatableTopic> due, int heartbeatIntervalMs) {
         boolean isSent = false;
         try {
-            controller.accept(
+            controller.createTopics(
+                    member instanceof RequestClient(var context) ? context : null,
                     new CreateTopicsRequest().timeoutMs(timeoutMs).topics(due),
                     response -> onCreated(due, response, heartbeatIntervalMs));
             isSent = true;

@@ -40,7 +40,8 @@ class InternalTopicCreationTest {
                         allowed.removeAll(denied);
                         return allowed;
                     },
-                    (request, callback) -> {
+                    (cause, request, callback) -> {
+                        assertThat(cause).as("the member, for the audit log").isNotNull();
                         if (isBroken) {
                             throw new IllegalStateException("a bug");
                         }

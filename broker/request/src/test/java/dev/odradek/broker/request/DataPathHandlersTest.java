@@ -96,7 +96,7 @@ class DataPathHandlersTest {
                 }
 
                 @Override
-                public void create(Set<String> topics) {
+                public void create(RequestContext cause, Set<String> topics) {
                     created.addAll(topics);
                 }
             };

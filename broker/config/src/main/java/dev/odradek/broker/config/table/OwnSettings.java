@@ -159,6 +159,14 @@ public final class OwnSettings {
                                     + " breakdown of its time. Only a few are logged per"
                                     + " minute; 0 disables the log.");
 
+    public static final Setting<Boolean> AUDIT_LOG_ENABLE =
+            TABLE.booleanOf("odradek.audit.log.enable", true)
+                    .internal()
+                    .doc(
+                            "Whether the node logs each request that changes topics, configs, ACLs,"
+                                    + " quotas, users or offsets, or deletes records, with its sender"
+                                    + " and its outcome.");
+
     public static final Setting<Integer> HTTP_PORT =
             TABLE.intOf("odradek.http.port", -1)
                     .between(-1, 65535)

@@ -1,5 +1,6 @@
 package dev.odradek.broker.coordinator.cluster;
 
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.wire.ErrorCode;
 import java.util.Set;
 
@@ -12,6 +13,7 @@ public interface TopicAutoCreation {
     /// Starts creating topics if auto-creation is enabled on this broker. The outcome is not
     /// reported.
     ///
+    /// @param cause the request that names the topics
     /// @param topics the names of topics that do not exist
-    void create(Set<String> topics);
+    void create(RequestContext cause, Set<String> topics);
 }

@@ -11,8 +11,10 @@ import dev.odradek.broker.coordinator.CoordinatorDirectory;
 import dev.odradek.broker.coordinator.CoordinatorType;
 import dev.odradek.broker.coordinator.cluster.AutoCreationLimit.Rejected;
 import dev.odradek.broker.coordinator.cluster.AutoCreationLimit.Reserved;
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataCache;
+import dev.odradek.broker.node.TopicCreationChannel;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
@@ -29,7 +31,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -47,11 +48,11 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
     /// Each response lists all configs of its topic, so the number of requests is bounded.
     private static final int IN_FLIGHT_MAX = 500;
 
-    private record Queued(CreatableTopic topic, Reserved room) {}
+    private record Queued(RequestContext cause, CreatableTopic topic, Reserved room) {}
 
     private final MetadataCache cluster;
     private final LiveConfig config;
-    private final BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller;
+    private final TopicCreationChannel controller;
     private final Set<String> requested = ConcurrentHashMap.newKeySet();
     private final AutoCreationLimit limit = new AutoCreationLimit();
 
@@ -63,9 +64,7 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
 
     /// @param controller sends CreateTopics requests to the controller
     public TopicCreation(
-            MetadataCache cluster,
-            LiveConfig config,
-            BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller) {
+            MetadataCache cluster, LiveConfig config, TopicCreationChannel controller) {
         this.cluster = cluster;
         this.config = config;
         this.controller = controller;
@@ -79,7 +78,7 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
     }
 
     @Override
-    public void create(Set<String> topics) {
+    public void create(RequestContext cause, Set<String> topics) {
         if (!config.current().get(LogSettings.AUTO_CREATE_TOPICS_ENABLE)) {
             return;
         }
@@ -90,12 +89,12 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
             } else if (!topic.equals(InternalTopics.REMOTE_LOG_METADATA)
                     && !topic.equals(config.schemaTopic())) {
                 // Tiered storage and the registry create their topics with settings of their own.
-                autoCreate(topic);
+                autoCreate(cause, topic);
             }
         }
     }
 
-    private void autoCreate(String name) {
+    private void autoCreate(RequestContext cause, String name) {
         if (!requested.add(name)) {
             return;
         }
@@ -108,7 +107,7 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
             }
             case Reserved room -> {
                 synchronized (queued) {
-                    queued.add(new Queued(topic, room));
+                    queued.add(new Queued(cause, topic, room));
                 }
                 sendQueued();
             }
@@ -116,8 +115,9 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
     }
 
     private void sendQueued() {
-        while (nextQueued() instanceof Queued(CreatableTopic topic, Reserved room)) {
+        while (nextQueued() instanceof Queued(var cause, var topic, Reserved room)) {
             send(
+                    cause,
                     topic,
                     () -> {
                         room.onResponse().run();
@@ -140,7 +140,10 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
     }
 
     /// Creates the internal topics of a Streams group, if the metadata has room for them.
-    void createForGroup(CreateTopicsRequest request, Consumer<CreateTopicsResponse> onResponse) {
+    void createForGroup(
+            @Nullable RequestContext cause,
+            CreateTopicsRequest request,
+            Consumer<CreateTopicsResponse> onResponse) {
         switch (limit.reserve(cluster.image(), config.current(), request.topics())) {
             case Rejected(String reason) -> {
                 CreateTopicsResponse response =
@@ -152,7 +155,8 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
                 onResponse.accept(response);
             }
             case Reserved room ->
-                    controller.accept(
+                    controller.createTopics(
+                            cause,
                             request,
                             response -> {
                                 room.onResponse().run();
@@ -183,7 +187,7 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
     @Override
     public void createTopic(CoordinatorType type) {
         if (requested.add(type.topic())) {
-            send(type.newTopic(config.current()), () -> {});
+            send(null, type.newTopic(config.current()), () -> {});
         }
     }
 
@@ -207,12 +211,13 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
                         new Endpoint(leader.id(), endpoint.get().host(), endpoint.get().port()));
     }
 
-    private void send(CreatableTopic topic, Runnable onResponse) {
+    private void send(@Nullable RequestContext cause, CreatableTopic topic, Runnable onResponse) {
         var request =
                 new CreateTopicsRequest()
                         .timeoutMs(config.current().get(NodeSettings.REQUEST_TIMEOUT_MS));
         request.topics().add(topic);
-        controller.accept(
+        controller.createTopics(
+                cause,
                 request,
                 response -> {
                     onCreated(topic.name(), response);

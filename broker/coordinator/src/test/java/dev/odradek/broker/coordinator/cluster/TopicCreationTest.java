@@ -6,9 +6,13 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.LookupResult;
 import dev.odradek.broker.coordinator.CoordinatorType;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.metadata.MetadataWeight;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.CreateTopicsRequest;
@@ -18,6 +22,7 @@ import dev.odradek.wire.message.CreateTopicsResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -32,6 +37,16 @@ class TopicCreationTest {
     private final List<CreateTopicsRequest> requests = new ArrayList<>();
     private final List<Consumer<CreateTopicsResponse>> callbacks = new ArrayList<>();
     private final TestCluster cluster = new TestCluster();
+    private final RequestContext client =
+            new RequestContext(
+                    (short) 0,
+                    0,
+                    "test",
+                    0,
+                    ConnectionState.internal(
+                            "test",
+                            "PLAINTEXT",
+                            new SimTasks(new SimClock(), new Random(1)).queue("loop", 1)));
     private final TopicCreation creation = creation();
 
     private TopicCreation creation(String... overrides) {
@@ -39,7 +54,7 @@ class TopicCreationTest {
         return new TopicCreation(
                 cluster.view(),
                 new LiveConfig(config),
-                (request, callback) -> {
+                (_, request, callback) -> {
                     requests.add(request);
                     callbacks.add(callback);
                 });
@@ -47,8 +62,8 @@ class TopicCreationTest {
 
     @Test
     void requestsTopicOnceUntilControllerResponds() {
-        creation.create(Set.of("a"));
-        creation.create(Set.of("a"));
+        creation.create(client, Set.of("a"));
+        creation.create(client, Set.of("a"));
         assertThat(requests).hasSize(1);
         assertThat(requests.getFirst().topics().getFirst().numPartitions()).isEqualTo(-1);
         assertThat(requests.getFirst().topics().getFirst().replicationFactor())
@@ -59,13 +74,13 @@ class TopicCreationTest {
                         .name("a")
                         .errorCode(ErrorCode.NOT_CONTROLLER.code());
         callbacks.getFirst().accept(new CreateTopicsResponse().topics(List.of(rejected)));
-        creation.create(Set.of("a"));
+        creation.create(client, Set.of("a"));
         assertThat(requests).hasSize(2);
     }
 
     @Test
     void queuesTopicsBeyondTheLimitOfRequestsInFlight() {
-        creation.create(names(600));
+        creation.create(client, names(600));
         assertThat(requests).hasSize(500);
 
         creation.createTopic(CoordinatorType.GROUP);
@@ -83,11 +98,11 @@ class TopicCreationTest {
         creation(
                         limit,
                         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
-                .create(names(100));
+                .create(client, names(100));
         assertThat(requests).hasSize((int) (100_000 / MetadataWeight.ofTopic(1)));
 
         requests.clear();
-        creation(limit).create(names(100));
+        creation(limit).create(client, names(100));
         assertThat(requests).hasSize(100);
     }
 
@@ -100,6 +115,7 @@ class TopicCreationTest {
         var responses = new ArrayList<CreateTopicsResponse>();
         for (String name : List.of("first", "second")) {
             limited.createForGroup(
+                    client,
                     new CreateTopicsRequest().topics(List.of(topic(name).numPartitions(20))),
                     responses::add);
         }
@@ -116,18 +132,18 @@ class TopicCreationTest {
     @Test
     void leavesTheirTopicsToTieredStorageAndTheRegistry() {
         creation("odradek.registry.listener=http://:0")
-                .create(Set.of("__remote_log_metadata", "_schemas"));
+                .create(client, Set.of("__remote_log_metadata", "_schemas"));
 
         assertThat(requests).isEmpty();
     }
 
     @Test
     void explicitBrokerDefaultsOverrideControllerDefaults() {
-        creation("num.partitions=5", "default.replication.factor=3").create(Set.of("a"));
+        creation("num.partitions=5", "default.replication.factor=3").create(client, Set.of("a"));
         assertThat(requests.getLast().topics())
                 .containsExactly(topic("a").numPartitions(5).replicationFactor((short) 3));
 
-        creation("num.partitions=1").create(Set.of("b"));
+        creation("num.partitions=1").create(client, Set.of("b"));
         assertThat(requests.getLast().topics())
                 .containsExactly(topic("b").numPartitions(1).replicationFactor((short) -1));
     }
@@ -139,7 +155,7 @@ class TopicCreationTest {
     @Test
     void createsOnlyInternalTopicsWhenAutoCreationIsDisabled() {
         var off = creation("auto.create.topics.enable=false");
-        off.create(Set.of("a"));
+        off.create(client, Set.of("a"));
         assertThat(requests).isEmpty();
 
         off.createTopic(CoordinatorType.GROUP);
@@ -164,7 +180,7 @@ class TopicCreationTest {
         creation(
                         "share.coordinator.state.topic.replication.factor=3",
                         "share.coordinator.state.topic.min.isr=2")
-                .create(Set.of("__share_group_state"));
+                .create(client, Set.of("__share_group_state"));
 
         var topic = requests.getFirst().topics().getFirst();
         assertThat(topic.numPartitions()).isEqualTo(50);
@@ -181,7 +197,7 @@ class TopicCreationTest {
     @ParameterizedTest
     @ValueSource(strings = {OFFSETS, "__transaction_state", "__share_group_state"})
     void quickStartNodeCreatesInternalTopicsWithOneReplica(String name) {
-        creation().create(Set.of(name));
+        creation().create(client, Set.of(name));
 
         var topic = requests.getFirst().topics().getFirst();
         assertThat(topic.replicationFactor()).isEqualTo((short) 1);

@@ -106,7 +106,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
         }
         boolean clientAllows = context.apiVersion() < 4 || request.allowAutoTopicCreation();
         if (!missing.isEmpty() && clientAllows) {
-            autoCreation.create(missing);
+            autoCreation.create(context, missing);
         }
         return response;
     }
