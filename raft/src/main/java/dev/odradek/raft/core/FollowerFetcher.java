@@ -49,7 +49,11 @@ final class FollowerFetcher {
         followHighWatermark();
         if (nowMs >= r.fetchDeadlineMs()) {
             // Only an observer gets here, because a voter would have started an election at the
-            // fetch timeout. Query the voters, which may know a newer leader.
+            // fetch timeout. A silent leader causes no RequestFailed that would still count, since
+            // the next fetch has replaced the request by then.
+            r = r.withLeaderSuspected(r.fetchDeadlineMs());
+            state.update(r);
+            // The voters may know a newer leader.
             findLeader(nowMs);
         }
         if (!requests.isReady(r.leaderId(), nowMs)) {

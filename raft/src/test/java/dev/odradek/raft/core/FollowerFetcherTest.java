@@ -78,6 +78,18 @@ class FollowerFetcherTest {
     }
 
     @Test
+    void observerLosesSilentLeaderAtFetchTimeout() {
+        var script = follower(4);
+        script.fetched(script.sendTo(2), 0);
+        assertThat(script.core.hasLiveLeader()).isTrue();
+
+        script.nextTick();
+
+        assertThat(script.core.hasLiveLeader()).isFalse();
+        assertThat(script.core.leaderId()).isEqualTo(2);
+    }
+
+    @Test
     void isCaughtUpOnceItHasReachedTheHighWatermarkOfTheLeader() {
         var script = follower(1);
         assertThat(script.core.isCaughtUp()).isFalse();
