@@ -228,6 +228,17 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return loop.catchUpOffset();
     }
 
+    /// See [RaftCore#hasLiveLeader]. May be called from any thread.
+    public boolean hasLiveLeader() {
+        return loop.hasLiveLeader();
+    }
+
+    /// Sets the listener that runs on the quorum's queue whenever [#hasLiveLeader] becomes false.
+    /// It must neither block nor throw. May be called from any thread.
+    public void onLeaderLost(Runnable listener) {
+        loop.onLeaderLost(listener);
+    }
+
     /// Returns for how long [RaftCore#hasLiveLeader] has been false, or 0 if it is true. May be
     /// called from any thread.
     public long leaderlessMs() {

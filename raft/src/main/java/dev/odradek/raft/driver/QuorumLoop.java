@@ -76,6 +76,8 @@ final class QuorumLoop {
     /// The time since which there has been no live leader; `Long.MAX_VALUE` while there is one.
     private volatile long leaderLostMs;
 
+    private volatile Runnable onLeaderLost = () -> {};
+
     /// An action that runs on the quorum's task queue unless the replica has failed. If the action
     /// throws an I/O error, the replica fails.
     interface Action {
@@ -118,6 +120,14 @@ final class QuorumLoop {
 
     KnownLeader leader() {
         return leader;
+    }
+
+    boolean hasLiveLeader() {
+        return leaderLostMs == Long.MAX_VALUE;
+    }
+
+    void onLeaderLost(Runnable listener) {
+        onLeaderLost = listener;
     }
 
     long leaderlessMs() {
@@ -270,7 +280,12 @@ final class QuorumLoop {
         for (RaftEvent next = pending.poll(); next != null; next = pending.poll()) {
             perform(core.step(next, nowMs()));
         }
-        leaderLostMs = core.hasLiveLeader() ? Long.MAX_VALUE : Math.min(leaderLostMs, nowMs());
+        if (core.hasLiveLeader()) {
+            leaderLostMs = Long.MAX_VALUE;
+        } else if (hasLiveLeader()) {
+            leaderLostMs = nowMs();
+            onLeaderLost.run();
+        }
         publishLeader(leader.id());
         isCaughtUp = core.isCaughtUp();
         voters = core.voters().last();

@@ -7,7 +7,6 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.health.CatchUp;
-import dev.odradek.broker.console.health.ControllerContact;
 import dev.odradek.broker.console.health.HealthChecks;
 import dev.odradek.broker.console.health.StorageHealth;
 import dev.odradek.broker.console.health.VoterHealth;
@@ -22,10 +21,12 @@ import dev.odradek.broker.net.NodeConnections;
 import dev.odradek.broker.net.NodeNetwork;
 import dev.odradek.broker.net.NodeTls;
 import dev.odradek.broker.net.http.HttpPages;
+import dev.odradek.broker.node.ControllerContact;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.repair.RepairPart;
+import dev.odradek.broker.replica.IsolationPart;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.assembly.Authentication;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves metrics, health checks and the console over HTTP, if a port is configured. The port may
@@ -54,6 +56,8 @@ public final class ConsolePart implements NodePart {
     private final @Nullable HttpPort port;
 
     private volatile ControllerChannel activeController = ControllerChannel.NONE;
+
+    private volatile BooleanSupplier isIsolated = () -> false;
 
     private enum Phase {
         /// The authorizer may not be ready yet.
@@ -112,6 +116,11 @@ public final class ConsolePart implements NodePart {
     /// Sets the source of the balancer's reports. Call before [#export].
     public void useController(ControllerChannel active) {
         activeController = active;
+    }
+
+    /// Makes readiness checks fail while the broker is isolated.
+    public void useIsolation(IsolationPart isolation) {
+        isIsolated = isolation::isIsolated;
     }
 
     /// Adds the console and the metrics of a broker. Call before [#export].
@@ -196,8 +205,8 @@ public final class ConsolePart implements NodePart {
                 node.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
     }
 
-    /// Returns null if the node has started and is an unfenced broker, or a controller that reaches
-    /// the active controller. Otherwise returns the reason.
+    /// Returns null if the node has started and is an unfenced broker that is not isolated, or a
+    /// controller that reaches the active controller. Otherwise returns the reason.
     private @Nullable String unreadiness() {
         Phase phase = state().phase();
         if (phase != Phase.STARTED) {
@@ -207,6 +216,9 @@ public final class ConsolePart implements NodePart {
             return node.controllerId() >= 0 && !ControllerContact.isLost(node)
                     ? null
                     : "the metadata quorum has no leader";
+        }
+        if (isIsolated.getAsBoolean()) {
+            return "the broker reaches neither a controller nor its followers";
         }
         BrokerRegistration own = node.image().broker(node.nodeId());
         return own != null && !own.fenced() ? null : "the broker is fenced";

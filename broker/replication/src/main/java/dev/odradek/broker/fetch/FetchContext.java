@@ -345,7 +345,8 @@ sealed interface FetchContext {
         }
     }
 
-    private static Map<FetchKey, FetchPosition> requested(FetchRequest request) {
+    /// Returns the partitions that a request lists.
+    static Map<FetchKey, FetchPosition> requested(FetchRequest request) {
         Map<FetchKey, FetchPosition> requested = new LinkedHashMap<>();
         for (FetchRequest.FetchTopic topic : request.topics()) {
             for (FetchRequest.FetchPartition partition : topic.partitions()) {

@@ -5,7 +5,9 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
+import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.PipelineTags.Grant;
+import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.log.ReadBound;
@@ -27,6 +29,7 @@ public final class FetchService {
     private static final int FIRST_VERSION_WITH_RACK = 11;
     private static final int FIRST_VERSION_BY_ID = 13;
 
+    private final PartitionLookup lookup;
     private final PartitionReader reader;
     private final FetchSessions sessions;
     private final ColdReads coldReads;
@@ -51,6 +54,7 @@ public final class FetchService {
             ColdReads coldReads,
             Clock clock,
             Limits limits) {
+        this.lookup = lookup;
         this.reader = new PartitionReader(lookup, selector, throttle);
         this.sessions = sessions;
         this.coldReads = coldReads;
@@ -125,6 +129,46 @@ public final class FetchService {
         var fetch =
                 new FetchInProgress(context, params, reader, coldReads, meters, loop, onResponse);
         return fetch.start() ? null : fetch::cancel;
+    }
+
+    /// Whether a consumer's response is empty, and its fetch includes a partition that [is in
+    /// doubt][Partition#isInDoubt]. Fetching here again would then return nothing either.
+    public boolean isStarvedByDoubt(FetchRequest request, short version, FetchResponse response) {
+        if (!lookup.isAnyInDoubt() || !isEmpty(response)) {
+            return false;
+        }
+        FetchSession session = sessions.get(response.sessionId());
+        for (FetchKey key :
+                session == null ? FetchContext.requested(request).keySet() : session.keys()) {
+            if (lookup.find(
+                                    key.topicId(),
+                                    key.topic(),
+                                    key.partition(),
+                                    version >= FIRST_VERSION_BY_ID)
+                            instanceof PartitionLookup.Found(Partition partition)
+                    && partition.isInDoubt()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether the response has neither records nor a result on which the consumer must act.
+    private static boolean isEmpty(FetchResponse response) {
+        return response.errorCode() == ErrorCode.NONE.code()
+                && response.responses().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .allMatch(data ->
+                                data.errorCode() == ErrorCode.NONE.code()
+                                        && data.preferredReadReplica() < 0
+                                        && data.divergingEpoch().epoch() < 0
+                                        && (data.records() == null
+                                                || data.records().sizeBytes() == 0));
+    }
+
+    /// Closes the session of a response that is not delivered. Its client may never learn the ID.
+    public void closeSession(FetchResponse undelivered) {
+        sessions.remove(undelivered.sessionId());
     }
 
     /// Returns null unless the request opens a session that is to be pipelined.

@@ -173,6 +173,10 @@ final class FetchSession {
         return partitions.size();
     }
 
+    synchronized List<FetchKey> keys() {
+        return List.copyOf(partitions.keySet());
+    }
+
     /// See [FetchContext#capacityBytes].
     synchronized int capacityBytes(int bytesMax) {
         return SessionPartition.capacityBytes(partitions.values(), bytesMax);

@@ -3,6 +3,7 @@ package dev.odradek.broker.partition;
 import dev.odradek.broker.partition.DelayedOperations.Completed;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.wire.ErrorCode;
+import java.util.List;
 
 /// Decides when appended records may be acknowledged: once they are committed, flushed, or safe
 /// from a planned leader change.
@@ -90,6 +91,17 @@ final class AppendAcknowledger {
         }
         state.notifier.notifyCompleted(flushed);
         state.notifier.notifyCompleted(completed);
+    }
+
+    void onDoubt() {
+        List<CommitWaiter> waiters;
+        state.lock.lock();
+        try {
+            waiters = state.delayed.awaitingReplication();
+        } finally {
+            state.lock.unlock();
+        }
+        state.notifier.notifyDoubt(waiters);
     }
 
     void removeWaiter(CommitWaiter waiter) {

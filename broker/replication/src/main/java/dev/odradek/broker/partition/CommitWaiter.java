@@ -9,4 +9,8 @@ public interface CommitWaiter {
     /// @param error [ErrorCode#NONE] if the records are committed; after any other error they may
     ///   still be committed later, or be truncated
     void onComplete(ErrorCode error);
+
+    /// Called repeatedly, with no lock held, while the partition [is in
+    /// doubt][Partition#isInDoubt]. The wait continues.
+    default void onDoubt() {}
 }

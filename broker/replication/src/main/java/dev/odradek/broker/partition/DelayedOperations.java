@@ -60,6 +60,13 @@ final class DelayedOperations {
         return handoverWaiters.removeReached(offset);
     }
 
+    /// Returns the waiters whose records a follower has yet to fetch.
+    List<CommitWaiter> awaitingReplication() {
+        var waiters = new ArrayList<>(commitWaiters.all());
+        waiters.addAll(handoverWaiters.all());
+        return waiters;
+    }
+
     void awaitDeletion(long offset, CommitWaiter waiter) {
         deletionWaiters.add(offset, waiter);
     }

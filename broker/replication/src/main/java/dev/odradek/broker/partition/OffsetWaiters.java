@@ -46,9 +46,13 @@ final class OffsetWaiters {
         return reached;
     }
 
+    List<CommitWaiter> all() {
+        return entries.isEmpty() ? List.of() : entries.stream().map(Entry::waiter).toList();
+    }
+
     /// Removes and returns all waiters, for when this broker is no longer the leader.
     List<CommitWaiter> removeAll() {
-        List<CommitWaiter> all = entries.stream().map(Entry::waiter).toList();
+        List<CommitWaiter> all = all();
         entries.clear();
         return all;
     }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.partition;
 
+import dev.odradek.broker.liveness.LeaderDoubt;
 import dev.odradek.broker.partition.PartitionState.Applied;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogConfig;
@@ -43,6 +44,8 @@ public final class Partition {
     private final AppendAcknowledger acknowledger;
     private final IsrUpdater isr;
     private final RecordDeleter deleter;
+    // Null until the partition is in doubt for the first time.
+    private volatile @Nullable LeaderDoubt doubt;
 
     public Partition(ReplicaContext context, PartitionLog log) {
         this.meters = context.meters().topic(log.topicPartition().topic());
@@ -183,6 +186,20 @@ public final class Partition {
     /// Whether this broker is the leader.
     public boolean isLeader() {
         return state.isLeader();
+    }
+
+    /// Whether this broker is the leader, but may have been replaced: see [LeaderDoubt].
+    public boolean isInDoubt() {
+        return doubt instanceof LeaderDoubt rule
+                && leadership() instanceof Leadership.Leading leading
+                && rule.appliesTo(leading.isr());
+    }
+
+    /// Puts the partition in doubt for as long as `rule` applies to it, and notifies the requests
+    /// that wait for it.
+    public void markInDoubt(LeaderDoubt rule) {
+        doubt = rule;
+        acknowledger.onDoubt();
     }
 
     /// Whether a reassignment is in progress.

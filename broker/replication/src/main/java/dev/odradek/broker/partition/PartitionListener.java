@@ -15,4 +15,7 @@ public interface PartitionListener {
     /// Called when the partition's leadership has changed or it was removed. The listener should
     /// read it again.
     void onChange();
+
+    /// Called repeatedly while the partition [is in doubt][Partition#isInDoubt].
+    default void onDoubt() {}
 }

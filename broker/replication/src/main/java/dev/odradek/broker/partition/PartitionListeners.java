@@ -52,6 +52,12 @@ final class PartitionListeners {
         }
     }
 
+    void doubt() {
+        for (PartitionListener listener : current()) {
+            listener.onDoubt();
+        }
+    }
+
     private PartitionListener[] current() {
         PartitionListener[] known = snapshot;
         return known == null ? takeSnapshot() : known;

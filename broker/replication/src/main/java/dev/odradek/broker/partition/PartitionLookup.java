@@ -20,4 +20,10 @@ public interface PartitionLookup {
     /// @param topicId used if `byTopicId` is true
     /// @param topic used otherwise
     Result find(Uuid topicId, String topic, int partition, boolean byTopicId);
+
+    /// Whether any partition may [be in doubt][Partition#isInDoubt]. Requests read this flag, and
+    /// check their partitions only while it is set.
+    default boolean isAnyInDoubt() {
+        return false;
+    }
 }

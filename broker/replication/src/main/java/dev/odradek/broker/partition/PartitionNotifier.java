@@ -2,6 +2,7 @@ package dev.odradek.broker.partition;
 
 import dev.odradek.broker.partition.DelayedOperations.Completed;
 import dev.odradek.log.ReadBound;
+import java.util.List;
 
 /// Notifies a partition's completed operations, and the fetches that listen for more data.
 ///
@@ -36,6 +37,11 @@ final class PartitionNotifier {
     void notifyRecordsDeleted() {
         listeners.offsetsChanged();
         endListeners.offsetsChanged();
+    }
+
+    void notifyDoubt(List<CommitWaiter> waiters) {
+        waiters.forEach(CommitWaiter::onDoubt);
+        listeners.doubt();
     }
 
     /// Wakes the listeners that read up to the log end offset.

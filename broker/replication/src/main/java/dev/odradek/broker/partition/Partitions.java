@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Partitions {
     private final ConcurrentHashMap<TopicPartition, Partition> hosted = new ConcurrentHashMap<>();
     private volatile boolean isShuttingDown;
+    private volatile boolean isAnyInDoubt;
 
     /// @return null if this broker has no replica of the partition
     public @Nullable Partition get(TopicPartition topicPartition) {
@@ -34,6 +35,16 @@ public final class Partitions {
     public void prepareShutdown() {
         isShuttingDown = true;
         all().forEach(Partition::prepareShutdown);
+    }
+
+    /// See [PartitionLookup#isAnyInDoubt].
+    public boolean isAnyInDoubt() {
+        return isAnyInDoubt;
+    }
+
+    /// May be called on any thread.
+    public void setAnyInDoubt(boolean value) {
+        isAnyInDoubt = value;
     }
 
     /// @return the partition that was hosted, or null

@@ -4,6 +4,7 @@ import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.config.table.TransactionSettings;
+import dev.odradek.broker.liveness.FollowerFetches;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.liveness.PartnerWatch;
 import dev.odradek.broker.metadata.BrokerLifecycle;
@@ -71,6 +72,7 @@ public final class ReplicationPart implements NodePart {
     private final UsageReporter usage;
     private final LogEndReporter logEnds;
     private final Resignations resignations;
+    private final FollowerFetches followerFetches;
 
     public ReplicationPart(
             NodeContext node, LogsPart logs, MembershipPart membership, RemoteTier remote) {
@@ -78,6 +80,8 @@ public final class ReplicationPart implements NodePart {
         this.logs = logs;
         this.lifecycle = membership.lifecycle();
         this.lookup = new HostedPartitions(node.nodeId(), node.metadata().cluster(), partitions);
+        this.followerFetches =
+                new FollowerFetches(node.clock(), id -> node.image().broker(id) != null);
         this.queue = node.tasks().queue("replication", QUEUE_CAPACITY);
         this.replication = ReplicationSetup.open(node, queue, partitions, membership, remote);
         this.assignments =
@@ -182,6 +186,10 @@ public final class ReplicationPart implements NodePart {
     /// The times by which other brokers must respond or fetch.
     public PartnerDeadlines partnerDeadlines() {
         return replication.fetchers().partnerDeadlines();
+    }
+
+    public FollowerFetches followerFetches() {
+        return followerFetches;
     }
 
     public UsageReporter usage() {

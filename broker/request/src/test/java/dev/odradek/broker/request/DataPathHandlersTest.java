@@ -380,7 +380,7 @@ class DataPathHandlersTest {
 
     private MetadataResponse metadata(int version, @Nullable List<MetadataRequestTopic> topics) {
         return call(
-                new MetadataHandler(cluster.view(), "cluster", creation),
+                new MetadataHandler(cluster.view(), "cluster", creation, () -> false),
                 version,
                 new MetadataRequest().topics(topics).allowAutoTopicCreation(true));
     }
@@ -441,7 +441,7 @@ class DataPathHandlersTest {
                     @Override
                     public void closeConnection(String reason) {}
                 };
-        new MetadataHandler(cluster.view(), "cluster", creation)
+        new MetadataHandler(cluster.view(), "cluster", creation, () -> false)
                 .handle(
                         new RequestContext((short) 12, 1, "", 0, connection.state()),
                         new MetadataRequest().topics(topics),

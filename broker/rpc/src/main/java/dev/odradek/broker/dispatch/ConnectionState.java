@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class ConnectionState {
     private volatile @Nullable SSLSession tls;
     private volatile PrincipalBuilder.@Nullable CustomPrincipal customPrincipal;
     private volatile ConnectionHeap heap = ConnectionHeap.UNLIMITED;
+    private volatile @Nullable Consumer<String> socketCloser;
 
     // Accessed only on the event loop.
     private final Set<Runnable> closeListeners = new LinkedHashSet<>();
@@ -275,6 +277,25 @@ public final class ConnectionState {
     /// Whether a response can still reach the client. Once false, it stays false.
     public boolean isOpen() {
         return open;
+    }
+
+    /// Sets the action of [#disconnect], which receives the reason on the event loop.
+    public void setSocketCloser(Consumer<String> closer) {
+        socketCloser = closer;
+    }
+
+    /// Closes the socket. Unlike [Responder#closeConnection], this waits for no earlier response
+    /// and starts no later request. Requests in progress must still be completed, and their
+    /// responses are discarded. May be called on any thread.
+    ///
+    /// @param reason a short description for the log
+    /// @return false if there is no socket, as for forwarded requests and those of the console
+    public boolean disconnect(String reason) {
+        Consumer<String> closer = socketCloser;
+        if (closer != null) {
+            onLoop(() -> closer.accept(reason));
+        }
+        return closer != null;
     }
 
     /// Runs `listener` when the connection closes, or immediately if it is already closed. Called

@@ -77,6 +77,7 @@ public final class RequestPipeline<R extends PendingResponse> {
         this.writer = new ResponseWriter<>(this, parts);
         this.flushes = writer.flushes();
         connection.limitHeap(dispatcher.heap());
+        connection.setSocketCloser(reason -> close(CloseReason.HANDLER, reason));
     }
 
     /// Requires the client to authenticate before any other request.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// | `/health/ready` | clients are served | 503 |
 /// | `/health/synced` | clients are served, and the node has caught up: [CatchUp] | 503 |
 /// | `/health/storage` | no directory is stalled, offline or damaged | 503 |
-/// | `/health/quorum` | the node receives metadata: [ControllerContact] | 503 |
+/// | `/health/quorum` | the node receives metadata: `ControllerContact` | 503 |
 public final class HealthChecks {
     /// The maximum number of checks that wait for a worker. The connection limit does not bound
     /// them, because a check stays queued when its connection is closed.

@@ -25,6 +25,11 @@ public final class HostedPartitions implements PartitionLookup {
     }
 
     @Override
+    public boolean isAnyInDoubt() {
+        return partitions.isAnyInDoubt();
+    }
+
+    @Override
     public Result find(Uuid topicId, String topic, int partition, boolean byTopicId) {
         TopicsImage topics = cluster.image().topics();
         TopicImage known = byTopicId ? topics.topic(topicId) : topics.topic(topic);

@@ -5,6 +5,7 @@ import dev.odradek.broker.dispatch.LargeResponses;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.liveness.LeaderDoubt;
 import dev.odradek.broker.metadata.MetadataCache;
 import dev.odradek.broker.request.AuthorizedOperations;
 import dev.odradek.metadata.BrokerRegistration;
@@ -27,6 +28,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +44,15 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
     private final MetadataCache cluster;
     private final String clusterId;
     private final TopicAutoCreation autoCreation;
+    private final BooleanSupplier isWithheld;
 
+    /// @param isWithheld see [LeaderDoubt#withholdsMetadata]
     public MetadataHandler(
-            MetadataCache cluster, String clusterId, TopicAutoCreation autoCreation) {
+            MetadataCache cluster,
+            String clusterId,
+            TopicAutoCreation autoCreation,
+            BooleanSupplier isWithheld) {
+        this.isWithheld = isWithheld;
         this.cluster = cluster;
         this.clusterId = clusterId;
         this.autoCreation = autoCreation;
@@ -58,6 +66,10 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
     @Override
     public void handle(
             RequestContext context, MetadataRequest request, Responder<MetadataResponse> reply) {
+        if (isWithheld.getAsBoolean() && context.connection().disconnect(LeaderDoubt.REASON)) {
+            reply.sendNothing();
+            return;
+        }
         if (usesUnsupportedTopicIds(request, context.apiVersion())) {
             reply.send(invalidRequestResponse(request));
             return;

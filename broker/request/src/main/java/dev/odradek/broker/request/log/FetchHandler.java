@@ -7,6 +7,8 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.fetch.CustomReplicaSelector;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fetch.PipelineTags.Receipt;
+import dev.odradek.broker.liveness.FollowerFetches;
+import dev.odradek.broker.liveness.LeaderDoubt;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.wire.Api;
@@ -35,6 +37,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
     private final @Nullable CustomReplicaSelector selector;
     private final CurrentLeaders leaders;
     private final PartnerDeadlines deadlines;
+    private final FollowerFetches followers;
     private final BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions;
 
     /// @param permissions returns the read permissions of a request
@@ -43,11 +46,13 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             @Nullable CustomReplicaSelector selector,
             CurrentLeaders leaders,
             PartnerDeadlines deadlines,
+            FollowerFetches followers,
             BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions) {
         this.fetches = fetches;
         this.selector = selector;
         this.leaders = leaders;
         this.deadlines = deadlines;
+        this.followers = followers;
         this.permissions = permissions;
     }
 
@@ -59,31 +64,41 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
     @Override
     public void handle(
             RequestContext context, FetchRequest request, Responder<FetchResponse> reply) {
-        new PendingFetch(context, reply).start(request);
+        new PendingFetch(context, request, reply).start();
     }
 
     /// A fetch whose response may be delayed. The fetch is canceled if the connection closes.
     private final class PendingFetch {
         private final RequestContext context;
+        private final FetchRequest request;
         private final Responder<FetchResponse> reply;
         private @Nullable Runnable cancel;
-        // Null unless the fetch has the ID of a broker that is watched for an early fence.
+        // Null unless the fetch has the ID of a registered broker.
         private @Nullable FollowerConnection follower;
+        // Null unless its client is also authorized to replicate.
+        private FollowerFetches.@Nullable FetchingBroker sender;
         private int followerId;
 
-        PendingFetch(RequestContext context, Responder<FetchResponse> reply) {
+        PendingFetch(RequestContext context, FetchRequest request, Responder<FetchResponse> reply) {
             this.context = context;
+            this.request = request;
             this.reply = reply;
         }
 
-        void start(FetchRequest request) {
+        void start() {
             // No further fetch is due after a latency probe, which replicates nothing.
             boolean isProbe = request.sessionId() == 0 && request.topics().isEmpty();
             followerId = isProbe ? -1 : FetchService.replicaId(request, context.apiVersion());
-            if (followerId >= 0 && deadlines.isWatched(followerId)) {
+            FollowerFetches.FetchingBroker broker =
+                    followerId < 0 ? null : followers.of(followerId);
+            if (broker != null) {
                 follower = FollowerConnection.of(context.connection(), deadlines);
                 follower.onFetch(
                         followerId, context.receivedNanos(), permissions.apply(context, request));
+                if (follower.isAuthorized()) {
+                    sender = broker;
+                    broker.onFetch();
+                }
             }
             cancel =
                     fetches.fetch(
@@ -111,6 +126,14 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             }
             if (follower != null) {
                 follower.onResponse(followerId, response);
+            }
+            if (sender != null) {
+                sender.onResponse();
+            }
+            if (followerId < 0
+                    && fetches.isStarvedByDoubt(request, context.apiVersion(), response)
+                    && context.connection().disconnect(LeaderDoubt.REASON)) {
+                fetches.closeSession(response);
             }
             if (followerId >= 0 && !context.connection().isFollower() && isAuthorized(response)) {
                 context.connection().markAsFollower();

@@ -12,7 +12,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /// Records the replica fetches of one connection in [PartnerDeadlines], if its client is authorized
-/// to replicate. Any client can send a broker's ID, and must not influence that broker's fence.
+/// to replicate. Any client can send a broker's ID, and must not influence that broker's fence or
+/// this broker's doubt.
 ///
 /// An idle incremental fetch reads no partition, and so is never authorized itself. The connection
 /// is therefore authorized separately, and again when permissions may have changed.
@@ -56,10 +57,16 @@ final class FollowerConnection {
         }
     }
 
+    boolean isAuthorized() {
+        return isAuthorized;
+    }
+
     /// A follower with other pending fetches sends another one only to acknowledge records.
     void onResponse(int followerId, FetchResponse response) {
         pendingFetches--;
-        if (isAuthorized && (pendingFetches == 0 || hasRecords(response))) {
+        if (isAuthorized
+                && deadlines.isWatched(followerId)
+                && (pendingFetches == 0 || hasRecords(response))) {
             deadlines.expect(followerId, 0);
         }
     }

@@ -31,6 +31,7 @@ public record LogHandlers(
                         io.customSelector(),
                         leaders,
                         replication.partnerDeadlines(),
+                        replication.followerFetches(),
                         authorization.fetchPermissions(Apis.FETCH)),
                 new ListOffsetsHandler(lookup),
                 new OffsetForLeaderEpochHandler(lookup),

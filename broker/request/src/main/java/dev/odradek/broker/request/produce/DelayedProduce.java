@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.liveness.LeaderDoubt;
 import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.broker.partition.Partition;
@@ -97,6 +98,12 @@ final class DelayedProduce {
                                 + " or has shut down",
                         context.connection());
             }
+        }
+
+        /// Closing the connection ends the wait.
+        @Override
+        public void onDoubt() {
+            context.connection().disconnect(LeaderDoubt.REASON);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.ServedVersions;
 import dev.odradek.broker.format.RecordValidator;
+import dev.odradek.broker.liveness.LeaderDoubt;
 import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
@@ -173,6 +174,13 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
             Responder<ProduceResponse> reply,
             ErrorCode rejected,
             Function<Partition, VerificationStart> verified) {
+        if (lookup.isAnyInDoubt()
+                && hasPartitionInDoubt(context, request)
+                && context.connection().disconnect(LeaderDoubt.REASON)) {
+            // Nothing is appended, also to other partitions, because the client will retry it all.
+            reply.sendNothing();
+            return;
+        }
         var pending =
                 new DelayedProduce(request.acks(), request.timeoutMs(), context, reply, leaders);
         boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;
@@ -202,6 +210,19 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
             }
         }
         pending.allStarted();
+    }
+
+    private boolean hasPartitionInDoubt(RequestContext context, ProduceRequest request) {
+        for (TopicProduceData topic : request.topicData()) {
+            for (PartitionProduceData data : topic.partitionData()) {
+                if (find(lookup, context, topic, data.index())
+                                instanceof PartitionLookup.Found(Partition partition)
+                        && partition.isInDoubt()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// Returns the error for a batch that must wait for the retry of an earlier batch on the

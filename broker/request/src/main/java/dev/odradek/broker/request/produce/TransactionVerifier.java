@@ -10,6 +10,7 @@ import dev.odradek.broker.coordinator.AddPartitionsToTxnSender;
 import dev.odradek.broker.coordinator.ClientTransaction;
 import dev.odradek.broker.coordinator.TransactionGate;
 import dev.odradek.broker.coordinator.TransactionSupport;
+import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.producer.ProducerStateError;
 import dev.odradek.log.producer.VerificationStart;
@@ -66,28 +67,33 @@ public final class TransactionVerifier {
         this.config = config;
     }
 
-    /// Verifies the partitions that a client is about to write to. Called on `loop`.
+    /// Verifies the partitions that a client is about to write to. Called on the event loop of
+    /// `connection`.
     ///
     /// @param firstSequences the first sequence number for each partition, or -1 where sequence
     ///   numbers do not apply
-    /// @param onVerified called once, on `loop`, with each partition's verification guard or the
+    /// @param onVerified called once, on that loop, with each partition's verification guard or the
     ///   error that prevents the append; called immediately if no request to the coordinator is
     ///   needed
     public void verify(
             ClientTransaction transaction,
             Map<Partition, Integer> firstSequences,
-            TaskQueue loop,
+            ConnectionState connection,
             Consumer<Map<Partition, VerificationStart>> onVerified) {
         BrokerConfig now = config.get();
         long retryTimeoutMs =
                 Math.min(
                         now.get(TransactionSettings.ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MAX_MS),
                         now.get(NodeSettings.REQUEST_TIMEOUT_MS));
+        var watch = new DoubtWatch(connection, firstSequences.keySet());
         new Verification(
                         transaction,
                         firstSequences,
-                        loop,
-                        onVerified,
+                        connection.loop(),
+                        starts -> {
+                            watch.end();
+                            onVerified.accept(starts);
+                        },
                         new ExponentialBackoff(
                                 INITIAL_BACKOFF_MS,
                                 now.get(
@@ -95,6 +101,7 @@ public final class TransactionVerifier {
                                                 .ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MS)),
                         clock.monotonicMs() + retryTimeoutMs)
                 .begin();
+        watch.begin();
     }
 
     /// The verification of one request. CONCURRENT_TRANSACTIONS is retried until `untilMs`, and

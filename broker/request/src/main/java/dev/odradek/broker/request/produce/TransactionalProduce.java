@@ -124,7 +124,7 @@ final class TransactionalProduce {
         verifier.verify(
                 transaction,
                 firstSequences,
-                context.loop(),
+                context.connection(),
                 starts -> {
                     starts.replaceAll((_, start) -> toProducer(start, transaction));
                     others.forEach(partition -> starts.put(partition, NOT_NEEDED));

@@ -166,7 +166,7 @@ public final class TxnOffsetCommitHandler
         verifier.verify(
                 new ClientTransaction(request.transactionalId(), producerId, epoch, support),
                 Map.of(partition, BatchLayout.NO_SEQUENCE),
-                context.loop(),
+                context.connection(),
                 starts -> {
                     for (VerificationStart start : starts.values()) {
                         if (start instanceof VerificationStart.Rejected(var rejection)) {

@@ -21,6 +21,7 @@ import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fetch.FetchSessions;
 import dev.odradek.broker.fetch.ReplicaSelector;
 import dev.odradek.broker.fixture.CapturedLog;
+import dev.odradek.broker.liveness.FollowerFetches;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.Partition;
@@ -614,6 +615,7 @@ class FetchAdapterTest {
                         null,
                         new CurrentLeaders(view, new HostedPartitions(1, view, new Partitions())),
                         new PartnerDeadlines(clock),
+                        new FollowerFetches(clock, _ -> true),
                         (_, _) -> FetchAuthorization.ALLOW_ALL);
         return new FetchAdapter(
                 current, lookup, _ -> allowsConversion, conversions, coldReads, clock);

@@ -14,6 +14,8 @@ import dev.odradek.broker.fetch.FetchSessions;
 import dev.odradek.broker.fetch.PipelineTags.Grant;
 import dev.odradek.broker.fetch.PipelineTags.Receipt;
 import dev.odradek.broker.fetch.ReplicaSelector;
+import dev.odradek.broker.liveness.FollowerFetches;
+import dev.odradek.broker.liveness.LeaderDoubt;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.Partitions;
@@ -41,6 +43,7 @@ class FetchHandlerTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
     private final PartnerDeadlines deadlines = new PartnerDeadlines(clock);
+    private final FollowerFetches followers = new FollowerFetches(clock, id -> id == FOLLOWER);
     private ErrorCode decision = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     private long permissionChanges;
     private boolean isStalled;
@@ -66,6 +69,24 @@ class FetchHandlerTest {
             assertThat(lateMsAfterFetch(handler)).isZero();
         }
         assertThat(lateMsAfterFetch(handler)).isEqualTo(1_000);
+    }
+
+    @Test
+    void onlyAuthorizedReplicaFetchEndsDoubt() {
+        FetchHandler handler = handler(false);
+        var doubt = new LeaderDoubt(1, followers, () -> true);
+        for (int i = 0; i < 20; i++) {
+            tasks.runForMs(250);
+            doubt.onCheck(clock.monotonicMs(), true);
+        }
+
+        fetch(handler);
+        assertThat(doubt.appliesTo(List.of(1, FOLLOWER))).isTrue();
+
+        decision = ErrorCode.NONE;
+        permissionChanges++;
+        fetch(handler);
+        assertThat(doubt.appliesTo(List.of(1, FOLLOWER))).isFalse();
     }
 
     @Test
@@ -123,8 +144,8 @@ class FetchHandlerTest {
     }
 
     @Test
-    void doesNotAuthorizeFollowerThatIsNotWatched() {
-        fetch(handler(true));
+    void doesNotAuthorizeFollowerThatIsNotRegistered() {
+        var _ = send(handler(true), new FetchRequest().replicaId(9).sessionId(7).sessionEpoch(1));
 
         assertThat(authorizerCalls).isZero();
     }
@@ -206,6 +227,7 @@ class FetchHandlerTest {
                 null,
                 new CurrentLeaders(cluster.view(), hosted),
                 deadlines,
+                followers,
                 (_, _) -> new ScriptedAuthorization(authorizerBlocks));
     }
 

@@ -1,6 +1,4 @@
-package dev.odradek.broker.console.health;
-
-import dev.odradek.broker.node.NodeContext;
+package dev.odradek.broker.node;
 
 /// Decides whether a node still receives metadata. One that does not keeps its last image, in which
 /// failed brokers are unfenced, in sync and leading.
