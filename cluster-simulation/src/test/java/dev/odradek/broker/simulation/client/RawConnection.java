@@ -26,6 +26,7 @@ public final class RawConnection implements PeerEvents {
     private final Consumer<RawConnection> onOpen;
     private int correlationId;
     private long sentBytes;
+    private boolean isLost;
 
     public RawConnection(
             ClusterClient client,
@@ -71,6 +72,11 @@ public final class RawConnection implements PeerEvents {
         return !expected.isEmpty();
     }
 
+    /// Whether the broker or the network has closed the connection.
+    public boolean isLost() {
+        return isLost;
+    }
+
     public void close() {
         connection.close();
     }
@@ -87,6 +93,6 @@ public final class RawConnection implements PeerEvents {
 
     @Override
     public void onClosed(DisconnectCause cause) {
-        // The owner times out.
+        isLost = true;
     }
 }
