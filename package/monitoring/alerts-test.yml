@@ -510,6 +510,23 @@ tests:
       - {eval_time: 3m, alertname: OdradekLogDamaged, exp_alerts: [*damaged]}
       - {eval_time: 4m, alertname: OdradekLogDamaged, exp_alerts: [*damaged]}
 
+  - name: a leader is isolated
+    interval: 1m
+    input_series:
+      - *a1
+      - series: odradek_server_replication_partitionsindoubt{job="kafka", instance="a1"}
+        values: 0 12 12 0
+    alert_rule_test:
+      - {eval_time: 1m, alertname: OdradekLeaderIsolated, exp_alerts: []}
+      - eval_time: 2m
+        alertname: OdradekLeaderIsolated
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+            exp_annotations:
+              summary: Node 1 reaches neither a controller nor its followers, and is disconnecting clients.
+              runbook_url: docs/operating/runbook-alerts.md#a-leader-is-isolated
+      - {eval_time: 3m, alertname: OdradekLeaderIsolated, exp_alerts: []}
+
   - name: a transaction is hanging
     interval: 1m
     input_series:

@@ -151,6 +151,17 @@ groups:
           summary: Node {{ $labels.node_id }} reaches no active controller, so its metadata and metrics may be out of date.
           runbook_url: docs/operating/runbook-alerts.md#a-node-is-disconnected
 
+      - alert: OdradekLeaderIsolated
+        expr: |
+          (odradek_server_replication_partitionsindoubt > 0)
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} reaches neither a controller nor its followers, and is disconnecting clients.
+          runbook_url: docs/operating/runbook-alerts.md#a-leader-is-isolated
+
       - alert: OdradekPartitionsOffline
         expr: |
           max by (cluster_id) (

@@ -1,5 +1,6 @@
 package dev.odradek.broker;
 
+import dev.odradek.base.net.Peers;
 import dev.odradek.broker.balancer.OrderedMovesPart;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.RegistryListener;
@@ -28,6 +29,7 @@ import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.registry.RegistryPart;
 import dev.odradek.broker.repair.RepairPart;
 import dev.odradek.broker.replica.HandoverPart;
+import dev.odradek.broker.replica.IsolationPart;
 import dev.odradek.broker.replica.PartitionIoPart;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.replica.local.LogsPart;
@@ -81,6 +83,7 @@ final class BrokerServer {
     private final HandoverPart handovers;
     private final RepairPart repair;
     private final CoordinatorsPart coordinators;
+    private final IsolationPart isolation;
     private final TelemetryPart telemetry;
     private final @Nullable RegistryPart registry;
     private final NodeParts parts;
@@ -91,6 +94,7 @@ final class BrokerServer {
     BrokerServer(
             NodeContext node,
             DynamicListeners listeners,
+            Peers peers,
             ControllerClient controller,
             AuthorizerPart authorizer,
             Plugins plugins,
@@ -128,6 +132,7 @@ final class BrokerServer {
         this.handovers = new HandoverPart(node, membership, replication);
         this.repair = new RepairPart(node, replication);
         this.coordinators = new CoordinatorsPart(node, membership, replication, policies);
+        this.isolation = new IsolationPart(node, replication, peers, coordinators::onDoubt);
         var io =
                 new PartitionIoPart(
                         node, replication, name -> plugins.replicaSelector(node.config(), name));
@@ -158,6 +163,7 @@ final class BrokerServer {
                         coordinators, // Load the partitions that replication has applied.
                         membership,
                         handovers,
+                        isolation,
                         repair,
                         io,
                         new SlownessPart(node, membership, replication),
@@ -174,7 +180,7 @@ final class BrokerServer {
                                         node.peers())),
                         produce,
                         new LogHandlers(node, replication, io, authorization),
-                        new TopicHandlers(node, coordinators.topicCreation()),
+                        new TopicHandlers(node, coordinators.topicCreation(), isolation),
                         new GroupHandlers(node, coordinators),
                         new TransactionHandlers(
                                 node, replication, coordinators, produce.verifier()),
@@ -188,6 +194,7 @@ final class BrokerServer {
     }
 
     void registerWith(ConsolePart console) {
+        console.useIsolation(isolation);
         console.addBroker(
                 replication,
                 repair,

@@ -160,6 +160,7 @@ final class Server {
                         ? new BrokerServer(
                                 node,
                                 core.connections().listeners(),
+                                core.connections().network().peers(),
                                 controllerClient,
                                 authorizer,
                                 plugins,

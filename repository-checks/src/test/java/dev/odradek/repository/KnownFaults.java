@@ -782,7 +782,13 @@ final class KnownFaults {
                             tested(
                                     146,
                                     "KAFKA-20661: the voter set gets addresses at which the voters cannot be reached, and no leader is elected again",
-                                    "VoterAddressesTest.keepsInvariantsUnderRandomMistakes")));
+                                    "VoterAddressesTest.keepsInvariantsUnderRandomMistakes")),
+                    section(
+                            "Isolated leaders",
+                            tested(
+                                    147,
+                                    "Kafka and earlier releases of Odradek: a leader that reaches only its clients keeps them waiting, and acknowledges records that it loses",
+                                    "IsolationScheduleTest.clientsLeaveIsolatedLeader")));
 
     private KnownFaults() {}
 

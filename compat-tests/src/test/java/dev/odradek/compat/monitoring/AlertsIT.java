@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.DiskFaults;
+import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Requirement;
@@ -52,6 +53,7 @@ class AlertsIT {
             scenario.abandonedMirror();
             scenario.simultaneousFaults();
             scenario.lostQuorum();
+            scenario.isolatedLeader();
             scenario.lostTieredLog();
             scenario.stuckMove();
             scenario.impossibleDrain();
@@ -220,6 +222,20 @@ class AlertsIT {
             cluster.electUncleanLeader();
             awaitFiring("OdradekUncleanLeaderElection", "");
             cluster.node(2).start();
+            cluster.awaitInSync();
+        }
+
+        /// Node 1 leads partitions of the internal topics. Frozen voters refuse no connections, so
+        /// it cannot tell that they have elected no other leader.
+        void isolatedLeader() {
+            List<Member> others = List.of(cluster.node(2), cluster.node(3));
+            others.forEach(Member::pause);
+            try {
+                awaitFiring("OdradekLeaderIsolated", "node_id='1'");
+            } finally {
+                others.forEach(Member::resume);
+            }
+            awaitCleared("OdradekLeaderIsolated");
             cluster.awaitInSync();
         }
 

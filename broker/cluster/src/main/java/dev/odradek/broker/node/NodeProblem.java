@@ -14,6 +14,8 @@ public record NodeProblem(
     public enum Kind {
         /// The metadata log or a snapshot is damaged, or has lost records.
         METADATA_DAMAGED,
+        /// The broker reaches neither a controller nor the followers of some partitions.
+        LEADER_ISOLATED,
         /// Calls to remote storage fail.
         REMOTE_STORAGE_FAILING,
         /// The registry's topic has lost records since the node started.

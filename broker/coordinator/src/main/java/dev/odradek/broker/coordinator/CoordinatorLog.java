@@ -34,6 +34,11 @@ public interface CoordinatorLog {
     /// Returns whether the log directory is stalled, so that an append or read would block.
     boolean isStalled();
 
+    /// Returns whether this broker is cut off, and may have been replaced as the leader.
+    default boolean isInDoubt() {
+        return false;
+    }
+
     long logStartOffset();
 
     /// Returns the offset of the next record.

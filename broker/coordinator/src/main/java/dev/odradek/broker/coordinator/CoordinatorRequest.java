@@ -1,5 +1,6 @@
 package dev.odradek.broker.coordinator;
 
+import dev.odradek.broker.liveness.LeaderDoubt;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorOperation;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -38,6 +39,14 @@ final class CoordinatorRequest<S, Q extends Message, R extends Message>
     void trackIn(Set<ResponseFuture<?>> requests) {
         pendingRequests = requests;
         requests.add(this);
+    }
+
+    /// Closes the client's connection, because the shard's partition is in doubt.
+    ///
+    /// @return false if the request comes from this node
+    boolean disconnect() {
+        return client instanceof RequestClient(var context)
+                && context.connection().disconnect(LeaderDoubt.REASON);
     }
 
     private boolean claimResponse() {

@@ -171,7 +171,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
             return;
         }
         ShardDriver<S> shard = shards.get(partitionFor(operation.key(request)));
-        if (shard == null) {
+        if (shard == null || (shard.log().isInDoubt() && pending.disconnect())) {
             pending.fail(ErrorCode.NOT_COORDINATOR);
             return;
         }
@@ -352,6 +352,19 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                     before.close();
                     return null;
                 });
+    }
+
+    /// Closes the connections of the requests that wait for a shard whose partition is in doubt.
+    public void onDoubt() {
+        for (ShardDriver<S> shard : shards.values()) {
+            if (shard.log().isInDoubt()) {
+                for (ResponseFuture<?> waiting : List.copyOf(shard.pendingRequests())) {
+                    if (waiting instanceof CoordinatorRequest<?, ?, ?> request) {
+                        request.disconnect();
+                    }
+                }
+            }
+        }
     }
 
     /// Calls [CoordinatorShard#onTopicsDeleted] on all shards.

@@ -7,6 +7,7 @@ import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.fetch.FetchService;
+import dev.odradek.broker.liveness.LeaderDoubt;
 import dev.odradek.broker.partition.DelayedRequestCounter;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
@@ -311,6 +312,9 @@ public final class ShareFetchService {
                 // The acknowledgements may never complete if the broker shuts down.
                 client.connection().whenClosed(releaseOnClose);
             }
+            if (lookup.isAnyInDoubt() && isStarvedByDoubt(reads)) {
+                client.connection().disconnect(LeaderDoubt.REASON);
+            }
             maybeRespond();
         }
 
@@ -326,6 +330,15 @@ public final class ShareFetchService {
             }
             callback.accept(response);
         }
+    }
+
+    /// Whether a fetch has acquired nothing, and includes a partition that is in doubt.
+    private static boolean isStarvedByDoubt(List<SharePartitionRead> reads) {
+        return reads.stream().allMatch(each -> each.acquiredCount() == 0)
+                && reads.stream()
+                        .anyMatch(each ->
+                                each.partition() instanceof Partition partition
+                                        && partition.isInDoubt());
     }
 
     /// @param isNew whether the session has not read the partition before

@@ -137,6 +137,16 @@ public final class OwnSettings {
                                     + " serves and Kafka 4 has removed. With false, it closes their"
                                     + " connections, as Kafka 4 does.");
 
+    public static final Setting<Boolean> ISOLATED_LEADER_DISCONNECTS =
+            TABLE.booleanOf("odradek.isolated.leader.disconnects", true)
+                    .clusterWide()
+                    .internal()
+                    .doc(
+                            "Whether a leader that reaches neither a controller nor an in-sync"
+                                    + " follower closes the connections of its clients, so that they"
+                                    + " find its successor. With false, it keeps them waiting and"
+                                    + " accepts records with acks=1, as Kafka does.");
+
     public static final Setting<Long> REPLICA_PIPELINE_MAX_BYTES =
             TABLE.longOf("odradek.replica.pipeline.max.bytes", 256 * 1024 * 1024)
                     .atLeast(0)

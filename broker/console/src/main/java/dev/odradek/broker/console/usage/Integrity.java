@@ -23,6 +23,7 @@ public enum Integrity {
             case RECORDS_DAMAGED, REMOTE_RECORDS_MISSING, REMOTE_RECORDS_DAMAGED -> UNREADABLE;
             case LOG_DAMAGED -> DAMAGED;
             case METADATA_DAMAGED,
+                    LEADER_ISOLATED,
                     REMOTE_STORAGE_FAILING,
                     SCHEMAS_LOST,
                     SCHEMAS_AT_RISK,

@@ -237,6 +237,11 @@ public final class CoordinatorsPart implements NodePart {
         return List.of(groups, transactions, shares.runtime());
     }
 
+    /// See [CoordinatorRuntime#onDoubt].
+    public void onDoubt() {
+        all().forEach(CoordinatorRuntime::onDoubt);
+    }
+
     /// Returns the client for the share coordinators, local or remote.
     public ShareStates shareStates() {
         return shareStates;

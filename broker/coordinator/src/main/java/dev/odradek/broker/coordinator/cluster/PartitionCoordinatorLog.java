@@ -53,6 +53,11 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
     }
 
     @Override
+    public boolean isInDoubt() {
+        return partition.isInDoubt();
+    }
+
+    @Override
     public boolean isStalled() {
         return partition.log().isStalled();
     }

@@ -8,6 +8,7 @@ import { UntrustedText } from './text.js'
 /** The severity and the description of each kind of problem that a node reports. */
 const KINDS = {
   METADATA_DAMAGED: ['bad', 'The metadata log is damaged.'],
+  LEADER_ISOLATED: ['bad', 'These nodes reach neither a controller nor their followers, and disconnect clients.'],
   REMOTE_STORAGE_FAILING: ['bad', 'Remote storage is failing.'],
   SCHEMAS_LOST: ['warn', 'The schema registry has lost schemas since these nodes started.'],
   SCHEMAS_AT_RISK: ['warn', 'The topic of the schema registry is misconfigured, or has conflicting IDs.'],

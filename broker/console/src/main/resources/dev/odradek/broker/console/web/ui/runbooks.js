@@ -7,6 +7,7 @@ const RUNBOOKS = {
   DISK_OFFLINE: 'operating/runbook-disks.md#replace-a-failed-disk',
   DISK_STALLED: 'operating/runbook-disks.md#handle-a-stalled-disk',
   GROUP_NOT_COMMITTING: 'operating/runbook-alerts.md#a-consumer-group-does-not-commit',
+  LEADER_ISOLATED: 'operating/runbook-alerts.md#a-leader-is-isolated',
   LOG_DAMAGED: 'operating/runbook-disks.md#replace-a-damaged-replica',
   METADATA_DAMAGED: 'operating/runbook-recovery.md#recover-a-damaged-metadata-log',
   MIN_ISR_LOWERED: 'operating/runbook-alerts.md#the-minimum-isr-is-lower-than-configured',
