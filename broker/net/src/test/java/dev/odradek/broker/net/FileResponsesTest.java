@@ -1,5 +1,6 @@
 package dev.odradek.broker.net;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import dev.odradek.base.disk.FileLease;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.dispatch.CloseReason;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.response.FileRangeSender;
 import dev.odradek.broker.net.response.ResponseBudget;
 import dev.odradek.log.FileRecords;
@@ -15,6 +17,8 @@ import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.MetadataRequest;
+import dev.odradek.wire.message.MetadataResponse;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
@@ -30,6 +34,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,8 +56,10 @@ class FileResponsesTest {
     private volatile List<int[]> ranges = List.of();
     private volatile BooleanSupplier truncation = () -> false;
     private volatile int readAhead;
+    private volatile @Nullable Responder<MetadataResponse> waiting;
     private final TestNode node =
             new TestNode(
+                    new StubHandler<>(Apis.METADATA, (_, _, reply) -> this.waiting = reply),
                     new StubHandler<>(
                             Apis.FETCH,
                             (context, _, reply) -> {
@@ -170,6 +177,20 @@ class FileResponsesTest {
         client.close();
 
         TestNode.await("all file ranges are released", () -> held.get() == 0);
+    }
+
+    @Test
+    void disconnectReleasesRecordsThatWaitForAnEarlierResponse() throws IOException {
+        ranges = List.of(new int[] {0, 100});
+        RawClient client = node.client();
+        client.send(Apis.METADATA, 9, 1, new MetadataRequest());
+        client.send(Apis.FETCH, 12, 2, new FetchRequest());
+        TestNode.await("the fetch has its response", () -> held.get() > 0);
+
+        client.close();
+
+        TestNode.await("all file ranges are released", () -> held.get() == 0);
+        requireNonNull(waiting).send(new MetadataResponse());
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.heap.HeapCharge;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The requests of one connection whose responses have not left yet, in order. Charges their
@@ -63,7 +64,12 @@ final class OutstandingRequests<R extends PendingResponse> {
 
     /// Stops counting the heap of the requests, which may wait for days, as a JoinGroup can.
     void releaseHeap() {
-        List.copyOf(requests).forEach(request -> request.requestCharge().release());
+        forEach(request -> request.requestCharge().release());
+    }
+
+    /// The action may change the queue.
+    void forEach(Consumer<R> action) {
+        List.copyOf(requests).forEach(action);
     }
 
     void removeFirst() {

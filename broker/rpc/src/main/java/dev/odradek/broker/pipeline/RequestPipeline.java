@@ -263,6 +263,9 @@ public final class RequestPipeline<R extends PendingResponse> {
     /// Called when a request has completed.
     void onOutcome(PendingResponse completed) {
         outstanding.uncharge(completed);
+        if (isClosing) {
+            discardResponse(completed);
+        }
         if (released(completed) && !starter.isStarting()) {
             flushes.suspend(true);
             deliverReady();
@@ -295,13 +298,8 @@ public final class RequestPipeline<R extends PendingResponse> {
 
     private void deliver(R request, long nowNanos) {
         switch (request.takeOutcome(nowNanos)) {
-            case PendingResponse.Outcome.Responded(OutgoingResponse response) -> {
-                if (isClosing) {
-                    writer.discard(request, response);
-                } else {
+            case PendingResponse.Outcome.Responded(OutgoingResponse response) ->
                     writer.send(request, response);
-                }
-            }
             case PendingResponse.Outcome.NoResponse _ -> observer.onNoResponse(request);
             case PendingResponse.Outcome.Closed(CloseReason reason, String detail) -> {
                 observer.onNoResponse(request);
@@ -310,6 +308,15 @@ public final class RequestPipeline<R extends PendingResponse> {
                     writer.finish();
                 }
             }
+        }
+    }
+
+    /// Releases the files and the heap of a response that cannot be sent anymore. It must not wait
+    /// for the requests before it, which may take days, or never end because the node shuts down.
+    private void discardResponse(PendingResponse request) {
+        if (request.outcome() instanceof PendingResponse.Outcome.Responded(var response)) {
+            request.takeOutcome(nanoTime());
+            writer.discard(response);
         }
     }
 
@@ -379,6 +386,7 @@ public final class RequestPipeline<R extends PendingResponse> {
         isClosing = true;
         gate.hold(ReadGate.Hold.STOPPED);
         observer.onClosing(reason, detail);
+        outstanding.forEach(this::discardResponse);
         // Queued requests are kept if the connection was lost. A client that closes its socket with
         // unread responses causes a connection reset, but its requests must still be processed; see
         // mayStart().
@@ -393,6 +401,7 @@ public final class RequestPipeline<R extends PendingResponse> {
         isClosing = true;
         throttleTimer.cancel();
         writer.onClosed();
+        outstanding.forEach(this::discardResponse);
         connection.closed();
         gate.lift(ReadGate.Hold.OUTSTANDING);
         gate.lift(ReadGate.Hold.THROTTLED);

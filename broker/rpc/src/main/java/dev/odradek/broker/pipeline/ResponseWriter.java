@@ -42,9 +42,8 @@ final class ResponseWriter<R extends PendingResponse> {
         pump();
     }
 
-    void discard(R request, OutgoingResponse response) {
+    void discard(OutgoingResponse response) {
         queue.discard(response);
-        observer.onNoResponse(request);
     }
 
     /// Closes the connection after the queued responses.
