@@ -1,6 +1,7 @@
 package dev.odradek.broker.partition;
 
 import dev.odradek.wire.codec.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// The state of other brokers that a leader needs for ISR decisions, based on this broker's latest
 /// metadata. May be called on any thread.
@@ -22,4 +23,9 @@ public interface BrokerStates {
 
     /// The epoch of the broker's registration, or [#UNKNOWN_EPOCH].
     long epoch(int brokerId);
+
+    /// The rack of the broker, or null if it has none.
+    default @Nullable String rack(int brokerId) {
+        return null;
+    }
 }

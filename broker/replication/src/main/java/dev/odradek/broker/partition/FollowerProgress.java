@@ -33,6 +33,9 @@ final class FollowerProgress {
     private long startAwaitedMs = NOT_WAITING;
     private long leaderEndAtFetch = UNKNOWN;
     private @Nullable Uuid directory;
+    private long firstFetchMs;
+    private long advancedMs;
+    private long lingerMs;
 
     /// @param caughtUpMs the monotonic time up to which the follower counts as caught up before its
     ///   first fetch
@@ -70,6 +73,21 @@ final class FollowerProgress {
         return brokerEpoch;
     }
 
+    /// Whether the follower's registered process had already fetched at a monotonic time.
+    boolean wasFetchingAt(long atMs, BrokerStates brokers) {
+        return processEpoch == brokers.epoch(brokerId) && firstFetchMs <= atMs;
+    }
+
+    /// The monotonic time at which the follower first reported its current log end offset.
+    long advancedMs() {
+        return advancedMs;
+    }
+
+    /// See [FollowerFetch#lingerMs].
+    long lingerMs() {
+        return lingerMs;
+    }
+
     /// @param registeredEpoch the epoch of the follower's current registration
     void onFetch(FollowerFetch fetch, long registeredEpoch, long leaderEnd, long nowMs) {
         if (fetch.endOffset() >= leaderEnd) {
@@ -83,10 +101,18 @@ final class FollowerProgress {
         // A fetch that has waited is reported again. Its response ends with a segment, so a later
         // log end may always be out of reach.
         boolean isRepeated = fetch.endOffset() == endOffset && endOffset < leaderEndAtFetch;
+        if (fetch.endOffset() != endOffset) {
+            advancedMs = nowMs;
+        }
+        lingerMs = fetch.lingerMs();
         endOffset = fetch.endOffset();
         startOffset = fetch.startOffset();
         brokerEpoch = fetch.brokerEpoch();
-        processEpoch = brokerEpoch == BrokerStates.UNKNOWN_EPOCH ? registeredEpoch : brokerEpoch;
+        long epoch = brokerEpoch == BrokerStates.UNKNOWN_EPOCH ? registeredEpoch : brokerEpoch;
+        if (epoch != processEpoch) {
+            processEpoch = epoch;
+            firstFetchMs = nowMs;
+        }
         if (!isRepeated && !isEarlierEndInFlight(fetch)) {
             leaderEndAtFetch = Math.max(leaderEndAtFetch, leaderEnd);
             fetchMs = nowMs;
@@ -134,8 +160,12 @@ final class FollowerProgress {
     /// data (KIP-903). A follower whose log directory is offline or full is not eligible even at
     /// the log end offset, because it cannot replicate any further records.
     boolean isEligible(BrokerStates brokers) {
+        return isAvailable(brokers) && processEpoch == brokers.epoch(brokerId);
+    }
+
+    /// Whether the follower's broker is eligible, and its log directory is online.
+    boolean isAvailable(BrokerStates brokers) {
         return brokers.isEligible(brokerId)
-                && (directory == null || brokers.isOnline(brokerId, directory))
-                && processEpoch == brokers.epoch(brokerId);
+                && (directory == null || brokers.isOnline(brokerId, directory));
     }
 }

@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// advance, and which replicas join or leave the ISR.
 @OwnedBy("the partition's lock")
 final class Followers {
+    private static final int NONE = -1;
+
     private final ReplicaContext context;
     private List<FollowerProgress> all = List.of();
+    // The follower that a FollowerHold keeps out of the ISR, or NONE.
+    private int heldId = NONE;
 
     Followers(ReplicaContext context) {
         this.context = context;
@@ -59,6 +63,27 @@ final class Followers {
         all = List.of();
     }
 
+    List<FollowerProgress> all() {
+        return all;
+    }
+
+    /// Makes a follower leave the ISR and stay outside, even if it is caught up.
+    void holdOut(int brokerId) {
+        heldId = brokerId;
+    }
+
+    void holdOutNone() {
+        heldId = NONE;
+    }
+
+    boolean holdsOut() {
+        return heldId != NONE;
+    }
+
+    private boolean isHeldOut(FollowerProgress follower) {
+        return follower.brokerId() == heldId;
+    }
+
     /// @return null if `brokerId` is not a follower
     @Nullable FollowerProgress get(int brokerId) {
         for (FollowerProgress follower : all) {
@@ -70,12 +95,9 @@ final class Followers {
     }
 
     /// Called just before the log grows beyond `leaderEnd`.
-    void onAppend(long leaderEnd) {
-        if (!all.isEmpty()) {
-            long nowMs = context.clock().monotonicMs();
-            for (FollowerProgress follower : all) {
-                follower.onAppend(leaderEnd, nowMs);
-            }
+    void onAppend(long leaderEnd, long nowMs) {
+        for (FollowerProgress follower : all) {
+            follower.onAppend(leaderEnd, nowMs);
         }
     }
 
@@ -103,11 +125,17 @@ final class Followers {
     }
 
     /// Whether the follower is caught up and eligible for the ISR. Eligibility is checked because
-    /// an ineligible replica must not hold back the high watermark (KAFKA-15021).
+    /// an ineligible replica must not hold back the high watermark (KAFKA-15021). Neither must one
+    /// that is held out.
     private boolean isAboutToJoin(FollowerProgress follower, long leaderEnd) {
-        return follower.isCaughtUp(
-                        leaderEnd, context.clock().monotonicMs(), context.lagMsMax().getAsLong())
+        return !isHeldOut(follower)
+                && isCaughtUp(follower, leaderEnd)
                 && follower.isEligible(context.brokers());
+    }
+
+    boolean isCaughtUp(FollowerProgress follower, long leaderEnd) {
+        return follower.isCaughtUp(
+                leaderEnd, context.clock().monotonicMs(), context.lagMsMax().getAsLong());
     }
 
     /// Returns the low watermark: the greatest offset below which no live replica has records.
@@ -158,7 +186,7 @@ final class Followers {
         return expandedIsr;
     }
 
-    /// Returns the ISR without the followers that have lagged for too long.
+    /// Returns the ISR without the followers that have lagged for too long, or are held out.
     ///
     /// @return null if no follower should leave
     @Nullable List<Integer> shrunkIsr(Leadership.Leading leading, long leaderEnd) {
@@ -167,7 +195,7 @@ final class Followers {
         List<Integer> shrunkIsr = null;
         for (FollowerProgress follower : all) {
             if (leading.isr().contains(follower.brokerId())
-                    && !follower.isCaughtUp(leaderEnd, nowMs, lagMsMax)) {
+                    && (isHeldOut(follower) || !follower.isCaughtUp(leaderEnd, nowMs, lagMsMax))) {
                 shrunkIsr = shrunkIsr == null ? new ArrayList<>(leading.isr()) : shrunkIsr;
                 shrunkIsr.remove((Integer) follower.brokerId());
             }

@@ -106,6 +106,11 @@ final class Handover {
         return isShuttingDown || isResigning || isRequestUrgent;
     }
 
+    /// Whether any reason for a leader change is known.
+    boolean isPlanned() {
+        return isUrgent() || isRequested || targetOffset != NONE;
+    }
+
     /// Starts the hold of an urgent change. Unlike [#prepare], it may be called while a proposal is
     /// pending.
     void holdIfUrgent(Leadership.Leading leading, PartitionLog records) {

@@ -2,6 +2,9 @@ package dev.odradek.broker.partition;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.broker.partition.DelayedOperations.Completed;
+import dev.odradek.broker.partition.FollowerDelays.Activity;
+import dev.odradek.broker.partition.FollowerHold.Situation;
+import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.broker.partition.IsrProposals.Proposal;
 import dev.odradek.broker.partition.IsrProposals.Result;
 import dev.odradek.broker.partition.Leadership.Leading;
@@ -59,6 +62,9 @@ final class IsrUpdater {
             if (!(state.leadership() instanceof Leading leading)) {
                 return;
             }
+            if (state.hasFollowerHold()) {
+                state.leader.hold().review(situation(leading));
+            }
             deleted = state.completedDeletions();
             change = state.leader.expand(leading, state.log());
             if (change == null) {
@@ -71,6 +77,36 @@ final class IsrUpdater {
         OffsetWaiters.notifyWaiters(deleted, ErrorCode.NONE);
         state.notifier.notifyCompleted(completed);
         propose(change);
+    }
+
+    /// See [FollowerDelays.Source#visit].
+    Activity checkDelays(long sinceMs, long nowMs) {
+        boolean hadHold;
+        Activity activity;
+        state.lock.lock();
+        try {
+            hadHold = state.hasFollowerHold();
+            Situation now =
+                    state.leadership() instanceof Leading leading ? situation(leading) : null;
+            activity = state.leader.hold().visit(now, sinceMs, nowMs);
+        } finally {
+            state.lock.unlock();
+        }
+        if (hadHold || activity == Activity.HOLDING) {
+            checkFollowers();
+        }
+        return activity;
+    }
+
+    @GuardedBy("state.lock")
+    private Situation situation(Leading leading) {
+        return new Situation(
+                leading,
+                state.log(),
+                state.leaderEnd(),
+                state.registration() instanceof PartitionRegistration known
+                        && known.isReassigning(),
+                state.leader.hasPendingProposal());
     }
 
     void startHandover(Consumer<Handover> start) {
@@ -91,7 +127,8 @@ final class IsrUpdater {
         try {
             return !(state.leadership() instanceof Leading leading)
                     || leading.maximalIsr().size() == 1
-                    || state.leader.handover().isReady(state.log());
+                    // Without the returning follower, the successor's ISR may be too small.
+                    || (state.leader.handover().isReady(state.log()) && !state.hasFollowerHold());
         } finally {
             state.lock.unlock();
         }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// | [PartitionState] | leadership and the high watermark |
 /// | [PartitionWriter] | writes to the log |
 /// | [AppendAcknowledger] | the wait until appended records may be acknowledged |
-/// | [IsrUpdater] | follower progress, ISR changes and handovers |
+/// | [IsrUpdater] | follower progress, ISR changes, handovers and slow followers |
 /// | [RecordDeleter] | DeleteRecords |
 public final class Partition {
     /// Permits an append in any leader epoch.
@@ -50,9 +50,9 @@ public final class Partition {
     public Partition(ReplicaContext context, PartitionLog log) {
         this.meters = context.meters().topic(log.topicPartition().topic());
         this.state = new PartitionState(context, log);
-        this.writer = new PartitionWriter(state, meters);
-        this.acknowledger = new AppendAcknowledger(state);
         this.isr = new IsrUpdater(state);
+        this.writer = new PartitionWriter(state, meters, isr::checkDelays);
+        this.acknowledger = new AppendAcknowledger(state);
         this.deleter = new RecordDeleter(state);
         log.onRequiredFlush(acknowledger::onFlushCompleted);
     }
@@ -273,7 +273,9 @@ public final class Partition {
     public boolean apply(PartitionRegistration registration) {
         Applied applied = state.apply(registration);
         if (applied != Applied.STALE
-                && (state.isHandingOver() || registration.mayRemoveLeader(registration.isr()))) {
+                && (state.isHandingOver()
+                        || state.hasFollowerHold()
+                        || registration.mayRemoveLeader(registration.isr()))) {
             isr.checkFollowers();
         }
         return applied == Applied.EPOCH_BEGUN;
@@ -420,7 +422,8 @@ public final class Partition {
         isr.startHandover(handover -> handover.resign(resigns));
     }
 
-    /// Whether a clean election would lose no record that this broker has acknowledged.
+    /// Whether a clean election would lose no record that this broker has acknowledged, and no
+    /// follower that was held out is still returning to the ISR.
     public boolean isReadyForHandover() {
         return isr.isReadyForHandover();
     }
@@ -435,6 +438,12 @@ public final class Partition {
     /// in the ISR yet.
     public boolean isAboutToJoin(int brokerId) {
         return isr.isAboutToJoin(brokerId);
+    }
+
+    /// The follower that this leader holds out of the ISR, or that is returning from such a hold;
+    /// -1 if there is none.
+    public int slowFollower() {
+        return state.slowFollower();
     }
 
     /// Deletes the records below `offset`, and notifies `waiter` once no live replica has them,

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// and advances the high watermark.
 ///
 /// ```
-///            a follower has caught up, or has lagged for too long
+///            a follower has caught up, lags or is held out as slow
 ///   stable ------------------------------------------------------> pending
 ///      ^  the controller has decided, or newer metadata has arrived  |
 ///      +-------------------------------------------------------------+
@@ -34,6 +34,7 @@ final class PartitionLeader {
     private final ReplicaContext context;
     private final Followers followers;
     private final Handover handover;
+    private final FollowerHold hold;
     private @Nullable Proposal pending;
     // Whether the controller's response left the outcome of the pending proposal undetermined.
     private boolean outcomeUnknown;
@@ -57,10 +58,15 @@ final class PartitionLeader {
         this.context = context;
         this.followers = new Followers(context);
         this.handover = new Handover(followers);
+        this.hold = new FollowerHold(context, followers, handover);
     }
 
     Handover handover() {
         return handover;
+    }
+
+    FollowerHold hold() {
+        return hold;
     }
 
     /// Begins a leader epoch at the log end offset.
@@ -79,6 +85,7 @@ final class PartitionLeader {
                         records.logEndOffset());
         followers.begin(leading, registration);
         handover.begin(registration, leading, records);
+        hold.begin();
         return leading;
     }
 
@@ -117,11 +124,19 @@ final class PartitionLeader {
         pending = null;
         followers.end();
         handover.end();
+        hold.end();
     }
 
     /// Records that the log is growing beyond `leaderEnd`.
-    void onAppend(long leaderEnd) {
-        followers.onAppend(leaderEnd);
+    ///
+    /// @return whether [FollowerDelays] must start to watch the partition
+    boolean onAppend(Leading leading, long leaderEnd) {
+        if (followers.all().isEmpty()) {
+            return false;
+        }
+        long nowMs = context.clock().monotonicMs();
+        followers.onAppend(leaderEnd, nowMs);
+        return hold.onAppend(leading, nowMs);
     }
 
     /// Records a follower's fetch position.
@@ -144,6 +159,7 @@ final class PartitionLeader {
         long end = records.logEndOffset();
         if (fetch.endOffset() >= records.logStartOffset() && fetch.endOffset() <= end) {
             follower.onFetch(fetch, registeredEpoch, end, context.clock().monotonicMs());
+            hold.onFetch();
         }
         return ErrorCode.NONE;
     }
@@ -223,8 +239,8 @@ final class PartitionLeader {
                 records);
     }
 
-    /// Returns an ISR shrink for the followers that have lagged for too long, or a retry of a
-    /// proposal with an undetermined outcome; null if there is neither.
+    /// Returns an ISR shrink for the followers that have lagged for too long or are held out, or a
+    /// retry of a proposal with an undetermined outcome; null if there is neither.
     ///
     /// @param leaderEnd the log end offset as of the last [#onAppend]
     @Nullable Change shrink(Leading leading, PartitionLog records, long leaderEnd) {
@@ -322,6 +338,10 @@ final class PartitionLeader {
                 return null;
             }
         }
+    }
+
+    boolean hasPendingProposal() {
+        return pending != null;
     }
 
     /// Whether this exact proposal is pending.

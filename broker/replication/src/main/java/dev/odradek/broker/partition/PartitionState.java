@@ -128,6 +128,16 @@ final class PartitionState {
         return leader.handover().isHolding();
     }
 
+    /// See [FollowerHold#brokerId].
+    @SuppressWarnings("GuardedBy") // Reads one volatile field.
+    int slowFollower() {
+        return leader.hold().brokerId();
+    }
+
+    boolean hasFollowerHold() {
+        return slowFollower() >= 0;
+    }
+
     /// Whether this broker has been the leader without interruption since `epoch`.
     @GuardedBy("lock")
     boolean hasLedSince(int epoch) {

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class PartitionWriter {
     private final PartitionState state;
     private final TopicMeters meters;
+    private final FollowerDelays.Source delays;
     private volatile PartitionTraffic traffic = PartitionTraffic.UNCOUNTED;
     // Changed under the partition's lock. Null unless the topic is a mirror.
     private volatile @Nullable TopicMirror mirror;
@@ -47,9 +48,10 @@ final class PartitionWriter {
     // The monotonic time at which a copier last appended or changed `mirror`.
     private volatile long copierActiveMs;
 
-    PartitionWriter(PartitionState state, TopicMeters meters) {
+    PartitionWriter(PartitionState state, TopicMeters meters, FollowerDelays.Source delays) {
         this.state = state;
         this.meters = meters;
+        this.delays = delays;
     }
 
     PartitionTraffic traffic() {
@@ -406,7 +408,9 @@ final class PartitionWriter {
         if (sizeBytes == 0 || !(state.leadership() instanceof Leading leading)) {
             return Completed.NOTHING;
         }
-        state.leader.onAppend(state.writeLock.endOffsetBefore());
+        if (state.leader.onAppend(leading, state.writeLock.endOffsetBefore())) {
+            state.context.delays().watch(delays);
+        }
         state.delayed.onAppend(sizeBytes);
         traffic.onAppend(sizeBytes);
         return state.commitUpTo(state.log().logEndOffset(), leading);

@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 /// @param brokerId the ID of this node
 /// @param clock its monotonic time measures follower lag
 /// @param lagMsMax a follower that lags for longer is out of sync (`replica.lag.time.max.ms`)
+/// @param delays finds the followers that are slow without being out of sync
 /// @param meters the broker-wide meters
 /// @param remote [RemoteTier#NONE] without tiered storage
 public record ReplicaContext(
@@ -16,5 +17,6 @@ public record ReplicaContext(
         BrokerStates brokers,
         IsrProposals proposals,
         LongSupplier lagMsMax,
+        FollowerDelays delays,
         BrokerMeters meters,
         RemoteTier remote) {}

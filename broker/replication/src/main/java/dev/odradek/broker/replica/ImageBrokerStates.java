@@ -46,8 +46,8 @@ final class ImageBrokerStates implements BrokerStates {
         return broker == null ? UNKNOWN_EPOCH : broker.epoch();
     }
 
-    /// Returns the rack of a broker, or null if it has none.
-    @Nullable String rack(int brokerId) {
+    @Override
+    public @Nullable String rack(int brokerId) {
         BrokerRegistration broker = image.broker(brokerId);
         return broker == null ? null : broker.rack();
     }

@@ -5,6 +5,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.fetch.ReplicaSelector;
 import dev.odradek.broker.partition.BrokerMeters;
+import dev.odradek.broker.partition.FollowerDelays;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.ReplicaContext;
@@ -66,6 +67,10 @@ public final class Replication implements AutoCloseable {
         this.lagMsMax = limits.lagMsMax();
         this.brokerId = settings.brokerId();
         this.brokers = new ImageBrokerStates(listener);
+        this.leaderThrottle = new ReplicationThrottle(clock, limits.leaderBytesPerSecond());
+        this.balancer = limits.balancer();
+        this.followerThrottle = new ReplicationThrottle(clock, limits.followerBytesPerSecond());
+        this.throttled = new ThrottledReplicas(brokerId, leaderThrottle, followerThrottle);
         this.context =
                 new ReplicaContext(
                         settings.brokerId(),
@@ -74,12 +79,14 @@ public final class Replication implements AutoCloseable {
                         new AlterPartitionSender(
                                 settings.brokerId(), brokerEpoch, queue, controller),
                         lagMsMax,
+                        new FollowerDelays(
+                                clock,
+                                queue::schedule,
+                                brokers,
+                                limits.slowFollowerMs(),
+                                throttled::hasAny),
                         new BrokerMeters(clock),
                         remote);
-        this.leaderThrottle = new ReplicationThrottle(clock, limits.leaderBytesPerSecond());
-        this.balancer = limits.balancer();
-        this.followerThrottle = new ReplicationThrottle(clock, limits.followerBytesPerSecond());
-        this.throttled = new ThrottledReplicas(brokerId, leaderThrottle, followerThrottle);
         this.fetchers =
                 new ReplicaFetchers(
                         settings,

@@ -87,6 +87,7 @@ final class ReplicationSetup {
     private static ReplicaLimits limits(LiveConfig live) {
         return new ReplicaLimits(
                 () -> live.current().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS),
+                () -> live.current().get(OwnSettings.SLOW_FOLLOWER_MS),
                 () -> live.current().get(EntityQuotaSettings.LEADER_REPLICATION_THROTTLED_RATE),
                 () -> live.current().get(EntityQuotaSettings.FOLLOWER_REPLICATION_THROTTLED_RATE),
                 () -> live.current().balancer());

@@ -10,6 +10,7 @@ import dev.odradek.metadata.ImageDelta;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Applies the topics' throttled replica configs to this broker's replication throttles.
 final class ThrottledReplicas {
@@ -18,6 +19,7 @@ final class ThrottledReplicas {
     private final int brokerId;
     private final ReplicationThrottle leaders;
     private final ReplicationThrottle followers;
+    private final Set<String> topics = ConcurrentHashMap.newKeySet();
 
     ThrottledReplicas(int brokerId, ReplicationThrottle leaders, ReplicationThrottle followers) {
         this.brokerId = brokerId;
@@ -25,29 +27,41 @@ final class ThrottledReplicas {
         this.followers = followers;
     }
 
+    /// Whether a topic lists throttled replicas, on any broker. May be called on any thread.
+    boolean hasAny(String topic) {
+        return topics.contains(topic);
+    }
+
     void onImage(ImageDelta delta, ClusterImage image) {
         for (ConfigResource changed : delta.configs().keySet()) {
             if (changed.type() == ConfigResource.Type.TOPIC) {
                 String topic = changed.name();
-                leaders.setThrottled(
-                        topic,
-                        throttledPartitions(
-                                image, topic, TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS));
-                followers.setThrottled(
-                        topic,
-                        throttledPartitions(
+                List<String> leading =
+                        replicas(image, topic, TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS);
+                List<String> following =
+                        replicas(
                                 image,
                                 topic,
-                                TopicSettings.FOLLOWER_REPLICATION_THROTTLED_REPLICAS));
+                                TopicSettings.FOLLOWER_REPLICATION_THROTTLED_REPLICAS);
+                leaders.setThrottled(topic, throttledPartitions(leading));
+                followers.setThrottled(topic, throttledPartitions(following));
+                if (leading.isEmpty() && following.isEmpty()) {
+                    topics.remove(topic);
+                } else {
+                    topics.add(topic);
+                }
             }
         }
     }
 
-    private Set<Integer> throttledPartitions(
+    private static List<String> replicas(
             ClusterImage image, String topic, Setting<List<String>> setting) {
+        return TopicConfig.overrideOrDefault(image.configs().ofTopic(topic), setting);
+    }
+
+    private Set<Integer> throttledPartitions(List<String> replicas) {
         Set<Integer> throttledPartitions = new HashSet<>();
-        for (String replica :
-                TopicConfig.overrideOrDefault(image.configs().ofTopic(topic), setting)) {
+        for (String replica : replicas) {
             int colon = replica.indexOf(':');
             if (replica.equals(ALL)) {
                 throttledPartitions.add(ReplicationThrottle.ALL);

@@ -99,6 +99,7 @@ class FollowersTest {
                             callbacks.add(callback);
                         },
                         () -> LAG_MS,
+                        StandaloneBroker.noDelays(clock),
                         new BrokerMeters(clock),
                         RemoteTier.NONE);
         meters = context.meters();

@@ -55,6 +55,7 @@ class PartitionWaitersTest {
                             new LiveBrokers(),
                             (_, onResult) -> proposals.add(onResult),
                             () -> 30_000,
+                            StandaloneBroker.noDelays(logs.clock()),
                             logs.meters(),
                             RemoteTier.NONE),
                     logs.logs.create(new TopicPartition(TOPIC, 0), TOPIC_ID, LogConfig.defaults()));

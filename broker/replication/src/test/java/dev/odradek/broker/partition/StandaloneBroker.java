@@ -32,7 +32,13 @@ public final class StandaloneBroker {
                 NO_PEERS,
                 (_, _) -> {},
                 () -> Long.MAX_VALUE,
+                noDelays(clock),
                 new BrokerMeters(clock),
                 RemoteTier.NONE);
+    }
+
+    /// Returns delays that never hold a follower out.
+    public static FollowerDelays noDelays(Clock clock) {
+        return new FollowerDelays(clock, (_, _) -> {}, NO_PEERS, () -> 0, _ -> false);
     }
 }

@@ -154,6 +154,7 @@ public final class TestLogs implements AutoCloseable {
                         context.brokers(),
                         context.proposals(),
                         context.lagMsMax(),
+                        context.delays(),
                         context.meters(),
                         TestTiering.tier(lookups));
         var id = new TopicPartition(TOPIC, index);
@@ -184,6 +185,7 @@ public final class TestLogs implements AutoCloseable {
                                 context.brokers(),
                                 context.proposals(),
                                 context.lagMsMax(),
+                                context.delays(),
                                 context.meters(),
                                 new RemoteTier(RemoteStatus.NONE, RemoteLookups.NONE, reader)),
                         log);

@@ -10,6 +10,7 @@ import dev.odradek.broker.partition.IsrProposals.Result;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.ReplicaContext;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.producer.AppendOrigin;
@@ -83,6 +84,7 @@ final class IsrSchedule {
                         new Registrations(),
                         this::onProposal,
                         () -> LAG_MS,
+                        StandaloneBroker.noDelays(clock),
                         new BrokerMeters(clock),
                         RemoteTier.NONE);
         leader =

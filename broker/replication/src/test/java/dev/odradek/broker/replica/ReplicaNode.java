@@ -109,6 +109,7 @@ final class ReplicaNode {
                         fetching.settings(id),
                         new ReplicaLimits(
                                 fetching::lagMs,
+                                () -> 0,
                                 () -> leaderBytesPerSecond,
                                 () -> followerBytesPerSecond,
                                 () -> balancer),

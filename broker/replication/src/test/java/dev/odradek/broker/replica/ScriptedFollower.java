@@ -109,6 +109,7 @@ final class ScriptedFollower implements AutoCloseable {
                         StandaloneBroker.NO_PEERS,
                         (_, _) -> {},
                         () -> Long.MAX_VALUE,
+                        StandaloneBroker.noDelays(clock),
                         new BrokerMeters(clock),
                         remote);
         var partition = new Partition(context, log);

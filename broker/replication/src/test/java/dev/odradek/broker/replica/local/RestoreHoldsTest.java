@@ -62,6 +62,7 @@ class RestoreHoldsTest {
                         StandaloneBroker.NO_PEERS,
                         (_, _) -> {},
                         () -> Long.MAX_VALUE,
+                        StandaloneBroker.noDelays(logs.clock()),
                         new BrokerMeters(logs.clock()),
                         new RemoteTier(
                                 RemoteStatus.NONE,

@@ -20,6 +20,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.ReplicaContext;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.broker.partition.Replicator;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.metrics.TrafficMetrics;
@@ -161,6 +162,7 @@ final class CopyFixture {
                         new OtherBroker(),
                         (_, _) -> {},
                         () -> 30_000,
+                        StandaloneBroker.noDelays(clock),
                         new BrokerMeters(clock),
                         RemoteTier.NONE);
         var applier =
