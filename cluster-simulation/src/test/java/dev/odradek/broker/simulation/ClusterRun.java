@@ -18,6 +18,7 @@ import dev.odradek.broker.simulation.invariant.ReplicaContents;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterSetup;
 import dev.odradek.broker.simulation.workload.recovery.RecoveryWorkload;
+import dev.odradek.broker.simulation.workload.slow.HoldChecks;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.ViolationException;
 import io.netty.util.concurrent.FastThreadLocal;
@@ -80,6 +81,7 @@ public final class ClusterRun {
         }
         workloads.add(topics);
         workloads.add(strikes);
+        workloads.add(new HoldChecks(cluster));
         workloads.add(new RecoveryWorkload(cluster, topics, scenario));
         factories.forEach(factory -> workloads.add(factory.create(cluster, topics)));
     }

@@ -122,14 +122,16 @@ class DemotionSimulationTest {
                     world.runFor(30_000);
                     assertThat(world.led(broker)).isEqualTo(led);
                     world.await("the demotion", 15_000, () -> world.led(broker).isEmpty());
-                    List<PartitionRegistration> demoted = world.partitions(TOPIC);
+                    List<Integer> demoted = leaderEpochs(world);
 
                     world.activeController().restart();
                     world.runFor(9 * MINUTE_MS);
                     world.delay(broker, world.broker(1), 1);
                     world.delay(broker, world.broker(2), 1);
                     world.runFor(5 * MINUTE_MS);
-                    assertThat(world.partitions(TOPIC)).isEqualTo(demoted);
+                    assertThat(leaderEpochs(world)).isEqualTo(demoted);
+                    assertThat(world.partitions(TOPIC))
+                            .noneMatch(PartitionRegistration::isUnderReplicated);
 
                     world.await("the first return", 15_000, () -> !world.led(broker).isEmpty());
                     assertThat(world.led(broker)).hasSize(1);
@@ -188,6 +190,10 @@ class DemotionSimulationTest {
                                     world.partitions("later").stream()
                                             .anyMatch(each -> each.replicas().contains(broker.id)));
                 });
+    }
+
+    private static List<Integer> leaderEpochs(DemotionWorld world) {
+        return world.partitions(TOPIC).stream().map(PartitionRegistration::leaderEpoch).toList();
     }
 
     private static List<Integer> replicasOf(ClusterNode broker, DemotionWorld world) {

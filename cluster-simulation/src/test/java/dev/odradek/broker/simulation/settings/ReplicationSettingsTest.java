@@ -119,6 +119,20 @@ class ReplicationSettingsTest extends SettingsFixture {
     }
 
     @Test
+    void waitsForSlowFollowerIfHoldsAreOff() {
+        assertThat(writeWithoutFollowerMs("")).isLessThan(3_000);
+        assertThat(writeWithoutFollowerMs("odradek.slow.follower.ms=0")).isGreaterThan(5_000);
+    }
+
+    private long writeWithoutFollowerMs(String settings) {
+        launch(setup(1, 3, "replica.lag.time.max.ms=6000 " + settings));
+        createTopic(TOPIC, 1, 2, 3, 1);
+        write(1, 1);
+        cluster.cut(2, 3);
+        return msOf(() -> write(1, 1));
+    }
+
+    @Test
     void removesLaggingFollowerFromIsr() {
         startReplicated("replica.lag.time.max.ms=6000");
         write(1, 1);
