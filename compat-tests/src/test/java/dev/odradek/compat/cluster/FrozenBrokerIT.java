@@ -12,6 +12,7 @@ import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
@@ -108,10 +109,14 @@ class FrozenBrokerIT {
 
     private Cluster create(Shape shape, String mode) {
         return Cluster.create(
-                "frozen-broker",
-                shape,
-                id -> gauges.settings(id, mode),
-                IntUnaryOperator.identity());
+                "frozen-broker", shape, id -> settings(id, mode), IntUnaryOperator.identity());
+    }
+
+    /// Leaders must not remove the broker by themselves, because the ISRs show when it is fenced.
+    private Map<String, String> settings(int nodeId, String mode) {
+        var settings = new HashMap<>(gauges.settings(nodeId, mode));
+        settings.put("odradek.slow.follower.ms", "0");
+        return settings;
     }
 
     /// Returns the time from the freeze until the broker is in no ISR, in milliseconds.
