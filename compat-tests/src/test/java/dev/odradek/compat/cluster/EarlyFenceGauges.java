@@ -46,7 +46,7 @@ final class EarlyFenceGauges {
                 .mapToLong(match -> (long) Double.parseDouble(match.group(1)));
     }
 
-    private static String scrape(int port) {
+    static String scrape(int port) {
         try {
             URLConnection http =
                     URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openConnection();

@@ -7,6 +7,7 @@ import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.traffic.ClusterAdmin;
@@ -33,14 +34,12 @@ class FrozenFollowerIT {
     @ParameterizedTest
     @EnumSource(names = {"ODRADEK", "KAFKA"})
     void writesContinueWithoutFrozenFollower(Kind others) throws Exception {
-        // Neither a fence nor the lag time can end the wait, however slow the machine is.
-        var settings =
-                Map.of("broker.session.timeout.ms", "600000", "replica.lag.time.max.ms", "600000");
+        int httpPort = Ports.free();
         try (var cluster =
                 Cluster.create(
                         "frozen-follower",
                         Shape.apart(1, 3),
-                        _ -> settings,
+                        id -> settings(id, httpPort),
                         IntUnaryOperator.identity())) {
             cluster.of(others).member(LEADER).become(Kind.ODRADEK);
             cluster.format().start();
@@ -61,6 +60,9 @@ class FrozenFollowerIT {
                 long nextMs = writeMs(producer);
                 probe.awaitOutOfSync(FROZEN);
                 assertThat(cluster.printed()).contains("Follower " + FROZEN + " is slow");
+                assertThat(EarlyFenceGauges.scrape(httpPort))
+                        .contains(
+                                "odradek_server_replication_slowfollowerpartitions{follower=\"4\"} 1");
                 cluster.member(FROZEN).resume();
 
                 new Topics(bootstrap).awaitInSync(TOPIC, Duration.ofMinutes(2));
@@ -73,6 +75,17 @@ class FrozenFollowerIT {
                         .print();
             }
         }
+    }
+
+    /// Neither a fence nor the lag time can end the wait, however slow the machine is.
+    private static Map<String, String> settings(int nodeId, int leaderHttpPort) {
+        return Map.of(
+                "broker.session.timeout.ms",
+                "600000",
+                "replica.lag.time.max.ms",
+                "600000",
+                "odradek.http.port",
+                Integer.toString(nodeId == LEADER ? leaderHttpPort : -1));
     }
 
     private static long writeMs(KafkaProducer<byte[], byte[]> producer) throws Exception {
