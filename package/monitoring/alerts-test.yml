@@ -187,6 +187,23 @@ tests:
               runbook_url: docs/operating/runbook-alerts.md#the-minimum-isr-is-lower-than-configured
       - {eval_time: 3m, alertname: OdradekMinIsrLowered, exp_alerts: []}
 
+  - name: a follower is slow
+    interval: 1m
+    input_series:
+      - *a1
+      - series: odradek_server_replication_slowfollowerpartitions{job="kafka", instance="a1", follower="3"}
+        values: 12x5 stale
+    alert_rule_test:
+      - {eval_time: 4m, alertname: OdradekFollowerSlow, exp_alerts: []}
+      - eval_time: 5m
+        alertname: OdradekFollowerSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, node_id: 1, job: kafka, instance: a1, follower: 3}
+            exp_annotations:
+              summary: "Node 1 holds the slow follower 3 out of the ISR. Partitions: 12."
+              runbook_url: docs/operating/runbook-alerts.md#a-follower-is-slow
+      - {eval_time: 6m, alertname: OdradekFollowerSlow, exp_alerts: []}
+
   - name: file descriptors are running out
     interval: 1m
     input_series:

@@ -205,6 +205,18 @@ groups:
           summary: "Partitions with replicas out of sync: {{ $value }}."
           runbook_url: docs/operating/runbook-alerts.md#replicas-are-out-of-sync
 
+      - alert: OdradekFollowerSlow
+        expr: |
+          odradek_server_replication_slowfollowerpartitions
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.node_id }} holds the slow follower {{ $labels.follower }} out of the ISR. Partitions: {{ $value }}."
+          runbook_url: docs/operating/runbook-alerts.md#a-follower-is-slow
+
       # Every controller counts every election.
       - alert: OdradekUncleanLeaderElection
         expr: |

@@ -32,6 +32,7 @@ import dev.odradek.broker.replica.HandoverPart;
 import dev.odradek.broker.replica.IsolationPart;
 import dev.odradek.broker.replica.PartitionIoPart;
 import dev.odradek.broker.replica.ReplicationPart;
+import dev.odradek.broker.replica.SlowFollowerPart;
 import dev.odradek.broker.replica.local.LogsPart;
 import dev.odradek.broker.replica.slow.SlownessPart;
 import dev.odradek.broker.request.cluster.TopicHandlers;
@@ -164,6 +165,7 @@ final class BrokerServer {
                         membership,
                         handovers,
                         isolation,
+                        new SlowFollowerPart(replication),
                         repair,
                         io,
                         new SlownessPart(node, membership, replication),

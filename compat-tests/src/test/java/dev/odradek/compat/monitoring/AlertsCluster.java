@@ -57,6 +57,7 @@ final class AlertsCluster implements AutoCloseable {
     private static final String ARCHIVE = "archive";
     private static final String DISKS = "disks";
     private static final String DAMAGED = "damaged";
+    private static final String FROZEN = "frozen";
     private static final String MIRRORED = "mirrored";
     private static final int DISK_COUNT = 3;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -215,6 +216,19 @@ final class AlertsCluster implements AutoCloseable {
         clusterAdmin.set(
                 ClusterAdmin.ALL_BROKERS,
                 Map.of("min.insync.replicas", Integer.toString(replicas)));
+    }
+
+    /// Freezes node 4 until node 1 has stopped waiting for it, which starts a hold of 30 seconds.
+    void freezeFollowerBriefly() throws Exception {
+        clusterAdmin.create(FROZEN, 1, List.of(List.of(1, 2, 4)), Map.of());
+        send(FROZEN, 0).get();
+        node(4).pause();
+        send(FROZEN, 0).get();
+        node(4).resume();
+    }
+
+    void deleteTopicOfFrozenFollower() {
+        topics.delete(FROZEN);
     }
 
     void setBalancer(String mode, String drain) throws Exception {

@@ -48,6 +48,7 @@ class AlertsIT {
             scenario.crashLoop();
             scenario.lostSchemas();
             scenario.loweredMinIsr();
+            scenario.slowFollower();
             scenario.damagedSegment();
             scenario.stuckConsumer();
             scenario.abandonedMirror();
@@ -145,6 +146,12 @@ class AlertsIT {
             cluster.setMinIsr(1);
             awaitFiring("OdradekMinIsrLowered", "");
             cluster.setMinIsr(2);
+        }
+
+        void slowFollower() throws Exception {
+            cluster.freezeFollowerBriefly();
+            awaitFiring("OdradekFollowerSlow", "node_id='1', follower='4'");
+            cluster.deleteTopicOfFrozenFollower();
         }
 
         void damagedSegment() throws Exception {

@@ -24,6 +24,8 @@ public record NodeProblem(
         SCHEMAS_AT_RISK,
         /// A stored `min.insync.replicas` is lower than that of the broker's file.
         MIN_ISR_LOWERED,
+        /// The node holds a slow follower out of the ISRs of partitions that it leads.
+        FOLLOWER_SLOW,
         /// Reads of some offsets of a replica fail.
         RECORDS_DAMAGED,
         /// The remote log metadata has no segment for some offsets.

@@ -157,7 +157,7 @@ final class PartitionReader {
                 }
             }
             if (fetcher.isFollower()) {
-                replicaError = partition.onFollowerFetch(followerFetch(fetcher, position));
+                replicaError = partition.onFollowerFetch(followerFetch(params, position));
                 if (replicaError != ErrorCode.NONE) {
                     return failed(requested, replicaError);
                 }
@@ -430,14 +430,16 @@ final class PartitionReader {
         return new PartitionRead(requested, data, null);
     }
 
-    private static FollowerFetch followerFetch(Fetcher fetcher, FetchPosition position) {
+    private static FollowerFetch followerFetch(FetchParams params, FetchPosition position) {
+        Fetcher fetcher = params.fetcher();
         return new FollowerFetch(
                 fetcher.replicaId(),
                 fetcher.brokerEpoch(),
                 position.currentLeaderEpoch(),
                 position.fetchOffset(),
                 position.fetcherLogStartOffset(),
-                position.sendOffset());
+                position.sendOffset(),
+                params.bytesMin() > 1 ? params.waitMsMax() : 0);
     }
 
     /// Returns a result that redirects the consumer to a preferred read replica.

@@ -158,6 +158,17 @@ public final class OwnSettings {
                                     + " -XX:MaxDirectMemorySize. With 0, the broker replicates one"
                                     + " response at a time, as a leader and as a follower.");
 
+    public static final Setting<Long> SLOW_FOLLOWER_MS =
+            TABLE.longOf("odradek.slow.follower.ms", 200)
+                    .atLeast(0)
+                    .in(Unit.MILLISECONDS)
+                    .clusterWide()
+                    .internal()
+                    .doc(
+                            "The delay behind the other followers above which a leader holds a"
+                                    + " follower out of the ISR, if that is safe. With 0, only"
+                                    + " replica.lag.time.max.ms removes a follower, as in Kafka.");
+
     public static final Setting<Long> SLOW_REQUEST_MS =
             TABLE.longOf("odradek.slow.request.ms", 1_000)
                     .atLeast(0)

@@ -28,6 +28,7 @@ public enum Integrity {
                     SCHEMAS_LOST,
                     SCHEMAS_AT_RISK,
                     MIN_ISR_LOWERED,
+                    FOLLOWER_SLOW,
                     TRANSACTION_HANGING ->
                     INTACT;
         };

@@ -13,6 +13,7 @@ const KINDS = {
   SCHEMAS_LOST: ['warn', 'The schema registry has lost schemas since these nodes started.'],
   SCHEMAS_AT_RISK: ['warn', 'The topic of the schema registry is misconfigured, or has conflicting IDs.'],
   MIN_ISR_LOWERED: ['warn', 'A stored min.insync.replicas overrides the higher value in the files of these nodes.'],
+  FOLLOWER_SLOW: ['warn', 'These leaders hold a slow follower out of the ISR.'],
   RECORDS_DAMAGED: ['bad', 'with damaged records: the replica cannot serve them until they are repaired.'],
   REMOTE_RECORDS_MISSING: ['bad', 'with records missing from the remote log metadata: consumers wait at the gap.'],
   REMOTE_RECORDS_DAMAGED: ['bad', 'with a damaged or missing object in remote storage: consumers wait there.'],

@@ -6,6 +6,7 @@ const RUNBOOKS = {
   DISK_FULL: 'operating/runbook-disks.md#free-space-on-a-full-disk',
   DISK_OFFLINE: 'operating/runbook-disks.md#replace-a-failed-disk',
   DISK_STALLED: 'operating/runbook-disks.md#handle-a-stalled-disk',
+  FOLLOWER_SLOW: 'operating/runbook-alerts.md#a-follower-is-slow',
   GROUP_NOT_COMMITTING: 'operating/runbook-alerts.md#a-consumer-group-does-not-commit',
   LEADER_ISOLATED: 'operating/runbook-alerts.md#a-leader-is-isolated',
   LOG_DAMAGED: 'operating/runbook-disks.md#replace-a-damaged-replica',
