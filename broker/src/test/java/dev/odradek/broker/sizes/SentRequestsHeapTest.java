@@ -45,7 +45,7 @@ class SentRequestsHeapTest {
 
     private static final int STRING_BYTES_MAX = Short.MAX_VALUE;
 
-    /// The APIs that create producers, groups and transactional IDs, whose number has no bound.
+    /// The APIs that create producers, groups and transactional IDs, whose limits this node lacks.
     private static final String UNBOUNDED =
             "JOIN_GROUP|.*GROUP_HEARTBEAT|.*OFFSET_COMMIT|INIT_PRODUCER_ID|ALTER_SHARE_GROUP_OFFSETS";
 

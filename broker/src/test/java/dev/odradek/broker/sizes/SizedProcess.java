@@ -15,23 +15,40 @@ final class SizedProcess implements AutoCloseable {
     private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
 
     private final Path root;
-    private final Process process;
+    private final ProcessBuilder command;
+    private Process process;
 
     /// Formats the node's directories, and runs a command with its properties file.
     SizedProcess(Site site, ProcessBuilder command) throws IOException {
+        this(site, site.node(), command);
+    }
+
+    private SizedProcess(Site site, RunningNode node, ProcessBuilder command) throws IOException {
+        this.command = command;
         root = site.root();
-        site.node().format();
+        node.format();
         command.command().add(root.resolve("server.properties").toString());
         process =
                 command.redirectErrorStream(true)
-                        .redirectOutput(root.resolve("output").toFile())
+                        .redirectOutput(
+                                ProcessBuilder.Redirect.appendTo(root.resolve("output").toFile()))
                         .start();
     }
 
-    /// Runs the classes under test with the options of the start script.
+    /// Runs a node in which one kind of state may fill half of the heap.
     static SizedProcess withHeap(Site site, int heapMb) throws IOException {
+        RunningNode node =
+                site.node()
+                        .with("odradek.coordinator.state.max.bytes", "-1")
+                        .with("odradek.producer.state.max.bytes", "-1");
+        return withHeap(site, node, heapMb);
+    }
+
+    /// Runs the classes under test with the options of the start script.
+    static SizedProcess withHeap(Site site, RunningNode node, int heapMb) throws IOException {
         return new SizedProcess(
                 site,
+                node,
                 new ProcessBuilder(
                         JDK.resolve("java").toString(),
                         "-Xmx" + heapMb + "m",
@@ -57,6 +74,15 @@ final class SizedProcess implements AutoCloseable {
         node.start();
         System.in.transferTo(OutputStream.nullOutputStream());
         System.exit(0);
+    }
+
+    void kill() {
+        assertThat(process.isAlive()).as("the node is running").isTrue();
+        process.destroyForcibly().onExit().join();
+    }
+
+    void startAgain() throws IOException {
+        process = command.start();
     }
 
     /// Returns the size of the reachable objects.

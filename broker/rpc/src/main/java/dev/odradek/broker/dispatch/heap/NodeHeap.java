@@ -30,6 +30,18 @@ public record NodeHeap(HeapBudget requests, HeapBudget responses, long allowance
         return of(Runtime.getRuntime().maxMemory());
     }
 
+    /// Returns the limit for one kind of the state that clients leave behind. There are two kinds,
+    /// which together may take half of the heap.
+    ///
+    /// @param configuredBytes 0 for a quarter of the heap, or -1 for no limit
+    /// @return [Long#MAX_VALUE] if there is no limit
+    public static long stateLimitBytes(long configuredBytes) {
+        if (configuredBytes == 0) {
+            return Runtime.getRuntime().maxMemory() / 4;
+        }
+        return configuredBytes < 0 ? Long.MAX_VALUE : configuredBytes;
+    }
+
     /// Returns the size limit for one encoded response, without its records: a sixth of the heap.
     public int responseBytesMax() {
         return Math.clamp(responses.limits().userHoldBytes() / 3 * 2, 0, Integer.MAX_VALUE);
