@@ -209,6 +209,15 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         share.onTopicsDeleted(deleted.values(), result);
     }
 
+    @Override
+    public long heapBytes() {
+        return directory.heapBytes() + offsets.heapBytes();
+    }
+
+    boolean lacksGroup(String groupId) {
+        return directory.get(groupId) == null;
+    }
+
     /// Returns the current group and offset counts.
     public GroupCounts counts() {
         var groups = new EnumMap<GroupType, Map<String, Integer>>(GroupType.class);

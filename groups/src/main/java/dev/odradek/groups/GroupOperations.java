@@ -1,6 +1,7 @@
 package dev.odradek.groups;
 
 import dev.odradek.groups.classic.ClassicGroupSettings;
+import dev.odradek.groups.heartbeat.MemberEpochs;
 import dev.odradek.groups.offsets.GroupOffsets;
 import dev.odradek.groups.shard.OperationTable;
 import dev.odradek.groups.share.ShareGroupOffsets;
@@ -45,6 +46,7 @@ public final class GroupOperations {
                         JoinGroupRequest::groupId,
                         (shard, client, q, future, result) ->
                                 shard.classicRequests().join(client, q, future, result))
+                .creatingIf((shard, q) -> q.memberId().isEmpty() && shard.lacksGroup(q.groupId()))
                 .checkedBy((q, _) -> checkJoin(q, settings.classic()))
                 .failingWith((q, _, error) -> joinError(q, error));
         table.onDeferred(
@@ -76,6 +78,8 @@ public final class GroupOperations {
                         ConsumerGroupHeartbeatRequest::groupId,
                         (shard, client, q, result) ->
                                 shard.consumer().heartbeat().heartbeat(client, q, result))
+                .creatingIf((shard, q) ->
+                        q.memberEpoch() == MemberEpochs.JOINING && shard.lacksGroup(q.groupId()))
                 .withFastPath(
                         (shard, client, q) -> shard.consumer().fastPath().tryRespond(client, q));
         table.on(
@@ -94,16 +98,21 @@ public final class GroupOperations {
                         shard.deletion().delete(q, client.apiVersion(), future, result));
 
         table.onDeferred(
-                Apis.OFFSET_COMMIT,
-                OffsetCommitRequest::groupId,
-                (shard, client, q, future, result) ->
-                        shard.offsets().commit(q, client.apiVersion(), future, result));
+                        Apis.OFFSET_COMMIT,
+                        OffsetCommitRequest::groupId,
+                        (shard, client, q, future, result) ->
+                                shard.offsets().commit(q, client.apiVersion(), future, result))
+                .creatingIf((shard, q) ->
+                        q.generationIdOrMemberEpoch() < 0 && shard.lacksGroup(q.groupId()));
         table.onDeferred(
-                Apis.TXN_OFFSET_COMMIT,
-                TxnOffsetCommitRequest::groupId,
-                (shard, client, q, future, result) ->
-                        shard.offsets()
-                                .commitInTransaction(q, client.apiVersion(), future, result));
+                        Apis.TXN_OFFSET_COMMIT,
+                        TxnOffsetCommitRequest::groupId,
+                        (shard, client, q, future, result) ->
+                                shard.offsets()
+                                        .commitInTransaction(
+                                                q, client.apiVersion(), future, result))
+                .creatingIf((shard, q) ->
+                        q.generationIdOrMemberEpoch() < 0 && shard.lacksGroup(q.groupId()));
         table.on(
                         Apis.OFFSET_FETCH,
                         q -> q.groups().getFirst().groupId(),
@@ -121,10 +130,12 @@ public final class GroupOperations {
     private static void addStreamsGroups(
             OperationTable<GroupCoordinatorShard> table, StreamsSettings settings) {
         table.onDeferred(
-                Apis.STREAMS_GROUP_HEARTBEAT,
-                StreamsGroupHeartbeatRequest::groupId,
-                (shard, client, q, future, result) ->
-                        shard.streams().heartbeat().heartbeat(client, q, future, result));
+                        Apis.STREAMS_GROUP_HEARTBEAT,
+                        StreamsGroupHeartbeatRequest::groupId,
+                        (shard, client, q, future, result) ->
+                                shard.streams().heartbeat().heartbeat(client, q, future, result))
+                .creatingIf((shard, q) ->
+                        q.memberEpoch() == MemberEpochs.JOINING && shard.lacksGroup(q.groupId()));
         table.onDeferred(
                 Apis.STREAMS_GROUP_DESCRIBE,
                 q -> q.groupIds().getFirst(),
@@ -141,10 +152,12 @@ public final class GroupOperations {
 
     private static void addShareGroups(OperationTable<GroupCoordinatorShard> table) {
         table.on(
-                Apis.SHARE_GROUP_HEARTBEAT,
-                ShareGroupHeartbeatRequest::groupId,
-                (shard, client, q, result) ->
-                        shard.share().heartbeat().heartbeat(client, q, result));
+                        Apis.SHARE_GROUP_HEARTBEAT,
+                        ShareGroupHeartbeatRequest::groupId,
+                        (shard, client, q, result) ->
+                                shard.share().heartbeat().heartbeat(client, q, result))
+                .creatingIf((shard, q) ->
+                        q.memberEpoch() == MemberEpochs.JOINING && shard.lacksGroup(q.groupId()));
         table.on(
                 Apis.SHARE_GROUP_DESCRIBE,
                 q -> q.groupIds().getFirst(),
@@ -158,6 +171,7 @@ public final class GroupOperations {
                         AlterShareGroupOffsetsRequest::groupId,
                         (shard, _, q, future, result) ->
                                 shard.share().offsets().alter(q, future, result))
+                .creatingIf((shard, q) -> shard.lacksGroup(q.groupId()))
                 .checkedBy((q, _) -> checkGroupId(q.groupId()))
                 .failingWith((_, _, error) -> ShareGroupOffsets.alterError(error, error.message()));
         table.onDeferred(

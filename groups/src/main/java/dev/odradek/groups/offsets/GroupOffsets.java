@@ -318,6 +318,11 @@ public final class GroupOffsets {
         return offsets.size();
     }
 
+    /// Estimates the heap of the committed offsets, excluding those of open transactions.
+    public long heapBytes() {
+        return offsets.heapBytes();
+    }
+
     /// Returns a live view of a group's committed offsets, excluding those of open transactions.
     /// The caller must not keep the view while the offsets change.
     public Map<TopicPartition, CommittedOffset> of(String groupId) {

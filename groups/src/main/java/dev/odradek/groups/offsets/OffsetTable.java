@@ -1,6 +1,7 @@
 package dev.odradek.groups.offsets;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.groups.shard.UndoCounter;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.shard.UndoMap;
 import dev.odradek.wire.TopicPartition;
@@ -13,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// Offsets by group and partition.
 @OwnedBy("coordinator queue")
 final class OffsetTable {
+    private static final int OFFSET_BYTES = 120;
+    private static final int GROUP_BYTES = 200;
+    private static final int GROUP_IN_TOPIC_BYTES = 70;
+    private static final int STRING_BYTES = 32;
+
     private final UndoLog undo;
+    private final UndoCounter heapBytes;
     private final UndoMap<String, UndoMap<TopicPartition, CommittedOffset>> groups;
 
     private final UndoMap<String, Topic> topics;
@@ -24,6 +31,7 @@ final class OffsetTable {
 
     OffsetTable(UndoLog undo) {
         this.undo = undo;
+        heapBytes = new UndoCounter(undo);
         groups = new UndoMap<>(undo);
         topics = new UndoMap<>(undo);
     }
@@ -38,8 +46,11 @@ final class OffsetTable {
         if (offsets == null) {
             offsets = new UndoMap<>(undo);
             groups.put(groupId, offsets);
+            heapBytes.add(GROUP_BYTES + heapBytes(groupId));
         }
-        if (offsets.replace(partition, committed) == null) {
+        CommittedOffset before = offsets.replace(partition, committed);
+        heapBytes.add(heapBytes(committed) - heapBytes(before));
+        if (before == null) {
             String topic = count(groupId, partition.topic(), 1);
             offsets.put(new TopicPartition(topic, partition.partition()), committed);
         }
@@ -53,10 +64,11 @@ final class OffsetTable {
             topics.put(name, topic);
         }
         int count = Objects.requireNonNullElse(topic.counts().get(groupId), 0) + change;
-        if (count > 0) {
-            topic.counts().put(groupId, count);
-        } else {
+        if (count == 0) {
             topic.counts().remove(groupId);
+            heapBytes.add(-GROUP_IN_TOPIC_BYTES - heapBytes(groupId));
+        } else if (topic.counts().put(groupId, count) == null) {
+            heapBytes.add(GROUP_IN_TOPIC_BYTES + heapBytes(groupId));
         }
         if (topic.counts().isEmpty()) {
             topics.remove(name);
@@ -66,12 +78,26 @@ final class OffsetTable {
 
     void remove(String groupId, TopicPartition partition) {
         var offsets = groups.get(groupId);
-        if (offsets != null && offsets.remove(partition) != null) {
+        if (offsets != null && offsets.remove(partition) instanceof CommittedOffset removed) {
+            heapBytes.add(-heapBytes(removed));
             count(groupId, partition.topic(), -1);
             if (offsets.isEmpty()) {
                 groups.remove(groupId);
+                heapBytes.add(-GROUP_BYTES - heapBytes(groupId));
             }
         }
+    }
+
+    long heapBytes() {
+        return heapBytes.get();
+    }
+
+    private static long heapBytes(@Nullable CommittedOffset offset) {
+        return offset == null ? 0 : OFFSET_BYTES + heapBytes(offset.metadata());
+    }
+
+    private static long heapBytes(String text) {
+        return text.isEmpty() ? 0 : STRING_BYTES + 2L * text.length();
     }
 
     /// Returns a live view of the group's offsets, which is empty if it has none.

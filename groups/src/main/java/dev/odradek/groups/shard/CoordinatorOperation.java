@@ -3,6 +3,7 @@ package dev.odradek.groups.shard;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
     private final Handler<S, Q, R> handler;
     private Check<Q> check = (_, _) -> ErrorCode.NONE;
     private FastPath<S, Q, R> fastPath = (_, _, _) -> null;
+    private BiPredicate<S, Q> createsKey = (_, _) -> false;
     private Api.ErrorReplyFactory<Q, R> errorResponse;
 
     CoordinatorOperation(Api<Q, R> api, Function<Q, String> key, Handler<S, Q, R> handler) {
@@ -60,6 +62,12 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
         return this;
     }
 
+    /// Sets the test for [#createsKey]. Call only while building the table.
+    public CoordinatorOperation<S, Q, R> creatingIf(BiPredicate<S, Q> newCreatesKey) {
+        createsKey = newCreatesKey;
+        return this;
+    }
+
     /// Sets the error response factory, for an API whose clients expect something other than
     /// [Api#errorReply]. Call only while building the table.
     public CoordinatorOperation<S, Q, R> failingWith(Api.ErrorReplyFactory<Q, R> newErrorResponse) {
@@ -71,6 +79,12 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
     /// share partition.
     public String key(Q request) {
         return key.apply(request);
+    }
+
+    /// Returns whether the request, if it is valid, adds a group or a transactional ID to the
+    /// shard.
+    public boolean createsKey(S shard, Q request) {
+        return createsKey.test(shard, request);
     }
 
     /// See [Check#check].

@@ -31,4 +31,9 @@ public interface CoordinatorShard {
     ///
     /// @param deleted topic IDs by name
     void onTopicsDeleted(Map<String, Uuid> deleted, CoordinatorResult result);
+
+    /// Estimates the heap of the state that outlasts the clients' sessions, in constant time.
+    default long heapBytes() {
+        return 0;
+    }
 }

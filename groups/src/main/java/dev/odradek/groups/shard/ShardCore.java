@@ -291,6 +291,11 @@ public final class ShardCore<S extends CoordinatorShard> {
         }
     }
 
+    /// See [CoordinatorShard#heapBytes].
+    public long heapBytes() {
+        return shard.heapBytes();
+    }
+
     /// Returns whether records or a marker are waiting to be appended.
     public boolean isPending() {
         return !pending.isEmpty() || !pendingResponses.isEmpty();

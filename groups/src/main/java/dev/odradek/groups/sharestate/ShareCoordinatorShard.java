@@ -45,6 +45,9 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     /// The timer that prunes redundant records from the log.
     private record PruneTimer() implements TimerKey {}
 
+    /// The heap of a share partition without records in flight.
+    private static final long ENTRY_BYTES = 300;
+
     private final ShareCoordinatorSettings settings;
     private final Supplier<TopicsView> topics;
     private final LongConsumer discard;
@@ -122,6 +125,11 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     boolean isSnapshotDue(SharePartitionKey key) {
         PartitionEntry current = entries.get(key);
         return current != null && current.updateCount() >= settings.updatesPerSnapshot();
+    }
+
+    @Override
+    public long heapBytes() {
+        return entries.size() * ENTRY_BYTES;
     }
 
     @Override

@@ -103,6 +103,15 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
     @Override
     public void onTopicsDeleted(Map<String, Uuid> deleted, CoordinatorResult result) {}
 
+    @Override
+    public long heapBytes() {
+        return transactions.heapBytes();
+    }
+
+    boolean lacksId(String transactionalId) {
+        return transactions.get(transactionalId) == null;
+    }
+
     InitProducerId initProducerId() {
         return initProducerId;
     }

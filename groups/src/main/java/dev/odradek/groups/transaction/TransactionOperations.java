@@ -29,6 +29,8 @@ public final class TransactionOperations {
                         q -> Objects.requireNonNull(q.transactionalId()),
                         (shard, _, q, future, result) ->
                                 shard.initProducerId().init(q, future, result))
+                .creatingIf(
+                        (shard, q) -> shard.lacksId(Objects.requireNonNull(q.transactionalId())))
                 .checkedBy((q, _) -> checkInit(q, settings))
                 .failingWith((_, version, error) ->
                         new InitProducerIdResponse()

@@ -4,6 +4,7 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
+import dev.odradek.groups.shard.UndoCounter;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.shard.UndoMap;
 import dev.odradek.wire.coordinator.TransactionLogKey;
@@ -14,22 +15,38 @@ import org.jspecify.annotations.Nullable;
 /// The transactional IDs of a shard. Every change is either written to the log or undone.
 @OwnedBy("coordinator queue")
 final class Transactions {
+    private static final int ID_BYTES = 180;
+
     private final UndoMap<String, TransactionMetadata> ids;
+    private final UndoCounter heapBytes;
     private final TransactionCluster cluster;
 
     Transactions(UndoLog undo, TransactionCluster cluster) {
         ids = new UndoMap<>(undo);
+        heapBytes = new UndoCounter(undo);
         this.cluster = cluster;
     }
 
     void replay(CoordinatorRecord record) {
         String transactionalId = ((TransactionLogKey) record.key()).transactionalId();
         var value = (TransactionLogValue) record.value();
-        if (value == null) {
+        set(transactionalId, value == null ? null : TransactionMetadata.of(value));
+    }
+
+    /// @param metadata null to remove the ID
+    private void set(String transactionalId, @Nullable TransactionMetadata metadata) {
+        int sizeBefore = ids.size();
+        if (metadata == null) {
             ids.remove(transactionalId);
         } else {
-            ids.put(transactionalId, TransactionMetadata.of(value));
+            ids.put(transactionalId, metadata);
         }
+        heapBytes.add((ids.size() - sizeBefore) * (ID_BYTES + 2L * transactionalId.length()));
+    }
+
+    /// Estimates the heap of the IDs, without the partitions of open transactions.
+    long heapBytes() {
+        return heapBytes.get();
     }
 
     @Nullable TransactionMetadata get(String transactionalId) {
@@ -45,7 +62,7 @@ final class Transactions {
     /// Updates the state immediately and appends its record to the operation's result.
     void put(String transactionalId, TransactionMetadata changed, CoordinatorResult result) {
         checkTransition(transactionalId, changed);
-        ids.put(transactionalId, changed);
+        set(transactionalId, changed);
         result.appendWithoutReplay(changed.toRecord(transactionalId, cluster.transactionVersion()));
     }
 
@@ -77,7 +94,7 @@ final class Transactions {
 
     /// Removes the ID immediately and appends its tombstone to the operation's result.
     void remove(String transactionalId, CoordinatorResult result) {
-        ids.remove(transactionalId);
+        set(transactionalId, null);
         result.appendWithoutReplay(
                 CoordinatorRecord.tombstone(TransactionMetadata.key(transactionalId)));
     }

@@ -1,0 +1,22 @@
+package dev.odradek.groups.shard;
+
+/// A sum whose changes can be undone.
+public final class UndoCounter {
+    private final UndoLog undo;
+    private long value;
+
+    public UndoCounter(UndoLog undo) {
+        this.undo = undo;
+    }
+
+    public long get() {
+        return value;
+    }
+
+    public void add(long change) {
+        value += change;
+        if (change != 0 && undo.isRecording()) {
+            undo.add(() -> value -= change);
+        }
+    }
+}
