@@ -1,5 +1,6 @@
 package dev.odradek.broker.coordinator;
 
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.liveness.LeaderDoubt;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorOperation;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class CoordinatorRequest<S, Q extends Message, R extends Message>
         implements ResponseFuture<R> {
     private final CoordinatorOperation<S, Q, R> operation;
+    private final CoordinatorBudget budget;
     private final ClientContext client;
     private final Q request;
     private final Consumer<R> onResponse;
@@ -25,10 +27,12 @@ final class CoordinatorRequest<S, Q extends Message, R extends Message>
 
     CoordinatorRequest(
             CoordinatorOperation<S, Q, R> operation,
+            CoordinatorBudget budget,
             ClientContext client,
             Q request,
             Consumer<R> onResponse) {
         this.operation = operation;
+        this.budget = budget;
         this.client = client;
         this.request = request;
         this.onResponse = onResponse;
@@ -57,7 +61,14 @@ final class CoordinatorRequest<S, Q extends Message, R extends Message>
     }
 
     void handle(S shard, CoordinatorResult result) {
-        operation.handle(shard, client, request, this, result);
+        if (budget.isHalfUsed()
+                && client instanceof RequestClient(RequestContext context)
+                && operation.createsKey(shard, request)
+                && !budget.admits(context, operation.key(request))) {
+            fail(CoordinatorBudget.REJECTION);
+        } else {
+            operation.handle(shard, client, request, this, result);
+        }
     }
 
     @Override

@@ -76,9 +76,12 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     private final AtomicBoolean topicSeen = new AtomicBoolean();
     private final ConcurrentHashMap<Integer, ShardDriver<S>> shards = new ConcurrentHashMap<>();
     private final CoordinatorMeters meters;
+    private final CoordinatorBudget budget;
 
-    CoordinatorRuntime(Definition<S> definition, Clock clock, Tasks tasks) {
+    CoordinatorRuntime(
+            Definition<S> definition, Clock clock, Tasks tasks, CoordinatorBudget budget) {
         this.definition = definition;
+        this.budget = budget;
         this.clock = clock;
         partitionCount = new AtomicInteger(definition.partitionCount());
         meters = new CoordinatorMeters(clock);
@@ -164,7 +167,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
             Consumer<R> onResponse,
             Dispatcher<S> dispatcher) {
         CoordinatorOperation<S, Q, R> operation = definition.operations().of(api);
-        var pending = new CoordinatorRequest<>(operation, client, request, onResponse);
+        var pending = new CoordinatorRequest<>(operation, budget, client, request, onResponse);
         ErrorCode error = operation.check(request, client.apiVersion());
         if (error != ErrorCode.NONE) {
             pending.fail(error);
@@ -248,6 +251,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
             var pending =
                     new CoordinatorRequest<>(
                             operation,
+                            budget,
                             new RequestClient(context),
                             request,
                             (R response) -> responses.set(index, response));
@@ -410,6 +414,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                         shardThreads.loaders(),
                         clock,
                         meters,
+                        budget,
                         cause -> reload(log, backoff, cause),
                         backoff::onWritten,
                         eventLog);

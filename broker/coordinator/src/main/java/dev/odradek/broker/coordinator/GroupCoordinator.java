@@ -74,6 +74,7 @@ public final class GroupCoordinator {
             BrokerConfig config,
             Clock clock,
             Tasks tasks,
+            CoordinatorBudget budget,
             RandomGenerator random,
             Cluster cluster,
             List<Assignor> assignors,
@@ -108,7 +109,8 @@ public final class GroupCoordinator {
                                 config.get(OffsetSettings.OFFSETS_LOAD_BUFFER_SIZE),
                                 config.get(OffsetSettings.OFFSETS_COMMIT_TIMEOUT_MS))),
                 clock,
-                tasks);
+                tasks,
+                budget);
     }
 
     private static GroupCoordinatorSettings settings(

@@ -59,12 +59,17 @@ final class ShardDriver<S extends CoordinatorShard> {
     /// queued.
     private static final int MAX_PENDING_BYTES = 512 * 1024;
 
+    /// The heap of a group member or an open transaction. Each of them has a timer, which is the
+    /// only record of them that all protocols share.
+    private static final long SESSION_BYTES = 1_500;
+
     private final CoordinatorRuntime.Definition<S> definition;
     private final CoordinatorLog log;
     private final TaskQueue queue;
     private final WorkerPool workers;
     private final Clock clock;
     private final CoordinatorMeters meters;
+    private final CoordinatorBudget budget;
     private final CommitTimer commitTimer;
     private final RecordCodec codec;
     private final ShardCore<S> shard;
@@ -82,6 +87,7 @@ final class ShardDriver<S extends CoordinatorShard> {
     private volatile ShardState state = ShardState.LOADING;
     private boolean flushQueued;
     private long pendingSinceNanos;
+    private long reportedBytes;
 
     /// The last append error, kept so that a repeated error is logged only once.
     private ErrorCode lastAppendError = ErrorCode.NONE;
@@ -99,6 +105,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             WorkerPool workers,
             Clock clock,
             CoordinatorMeters meters,
+            CoordinatorBudget budget,
             Consumer<ReloadBackoff.Cause> onFailure,
             Runnable onWritten,
             RateLimitedLog eventLog) {
@@ -108,6 +115,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         this.workers = workers;
         this.clock = clock;
         this.meters = meters;
+        this.budget = budget;
         this.commitTimer = meters.newCommitTimer();
         this.onFailure = onFailure;
         this.onWritten = onWritten;
@@ -267,6 +275,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             // Requests whose records are still pending fail; none of those records is in the log.
             bugs.run(() -> "unloading " + name(), () -> shard.unload(clock.wallMs()));
             timers.cancelAll();
+            reportSize();
             LOG.debug("Unloaded {} partition {}", definition.name(), log.partition());
         }
     }
@@ -391,7 +400,18 @@ final class ShardDriver<S extends CoordinatorShard> {
         }
     }
 
+    private void reportSize() {
+        long bytes =
+                state == ShardState.ACTIVE ? shard.heapBytes() + timers.count() * SESSION_BYTES : 0;
+        if (bytes != reportedBytes) {
+            budget.add(bytes - reportedBytes);
+            reportedBytes = bytes;
+        }
+    }
+
+    /// Follows everything that may have changed the shard.
     private void flushSoon() {
+        reportSize();
         if (shard.pending().isEmpty() || flushQueued) {
             return;
         }

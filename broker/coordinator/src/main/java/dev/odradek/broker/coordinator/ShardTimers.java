@@ -104,6 +104,10 @@ final class ShardTimers implements CoordinatorTimer {
         }
     }
 
+    int count() {
+        return entries.size();
+    }
+
     void cancelAll() {
         entries.clear();
         heap.clear();

@@ -38,7 +38,11 @@ public final class ShareCoordinator {
 
     /// @param topics supplies the latest topic metadata on each call
     public static ShareCoordinator open(
-            BrokerConfig config, Clock clock, Tasks tasks, Supplier<TopicsView> topics) {
+            BrokerConfig config,
+            Clock clock,
+            Tasks tasks,
+            CoordinatorBudget budget,
+            Supplier<TopicsView> topics) {
         var settings =
                 new ShareCoordinatorSettings(
                         config.get(
@@ -64,7 +68,7 @@ public final class ShareCoordinator {
                                 config.get(ShareGroupSettings.SHARE_COORDINATOR_LOAD_BUFFER_SIZE),
                                 config.get(ShareGroupSettings.SHARE_COORDINATOR_WRITE_TIMEOUT_MS)));
         return new ShareCoordinator(
-                new CoordinatorRuntime<>(definition, clock, tasks), new ShareMeters(clock));
+                new CoordinatorRuntime<>(definition, clock, tasks, budget), new ShareMeters(clock));
     }
 
     private static Codec compression(BrokerConfig config) {

@@ -18,7 +18,11 @@ public final class TransactionCoordinator {
     private TransactionCoordinator() {}
 
     public static CoordinatorRuntime<TransactionCoordinatorShard> open(
-            BrokerConfig config, Clock clock, Tasks tasks, TransactionCluster cluster) {
+            BrokerConfig config,
+            Clock clock,
+            Tasks tasks,
+            CoordinatorBudget budget,
+            TransactionCluster cluster) {
         TransactionCoordinatorSettings settings = settings(config);
         return new CoordinatorRuntime<>(
                 new CoordinatorRuntime.Definition<>(
@@ -35,7 +39,8 @@ public final class TransactionCoordinator {
                                         TransactionSettings.TRANSACTION_STATE_LOG_LOAD_BUFFER_SIZE),
                                 config.get(NodeSettings.REQUEST_TIMEOUT_MS))),
                 clock,
-                tasks);
+                tasks,
+                budget);
     }
 
     private static TransactionCoordinatorSettings settings(BrokerConfig config) {

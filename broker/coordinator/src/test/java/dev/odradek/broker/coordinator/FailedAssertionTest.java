@@ -77,7 +77,7 @@ class FailedAssertionTest {
                         _ -> new FaultyShard(),
                         GroupRecordCodec.INSTANCE,
                         new ShardSettings(Codec.NONE, 1_000, 5_000));
-        runtime = new CoordinatorRuntime<>(definition, clock, tasks);
+        runtime = new CoordinatorRuntime<>(definition, clock, tasks, new CoordinatorBudget(clock));
         runtime.onElection(log);
         runtime.onElection(new MemoryLog(1, 0));
         tasks.runDue();

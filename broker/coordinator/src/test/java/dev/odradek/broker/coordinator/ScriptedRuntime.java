@@ -96,7 +96,7 @@ final class ScriptedRuntime {
                         },
                         GroupRecordCodec.INSTANCE,
                         new ShardSettings(Codec.NONE, 1_000, 5_000));
-        runtime = new CoordinatorRuntime<>(definition, clock, tasks);
+        runtime = new CoordinatorRuntime<>(definition, clock, tasks, new CoordinatorBudget(clock));
         runtime.onElection(log);
         tasks.runDue();
     }

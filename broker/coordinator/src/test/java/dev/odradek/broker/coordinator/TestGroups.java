@@ -50,6 +50,7 @@ public final class TestGroups {
                 config,
                 clock,
                 tasks,
+                new CoordinatorBudget(clock),
                 new Random(seed),
                 cluster,
                 List.of(new UniformAssignor(), new RangeAssignor()),

@@ -44,6 +44,7 @@ public final class TestShares {
                                 "CONTROLLER")),
                 clock,
                 tasks,
+                new CoordinatorBudget(clock),
                 topics);
     }
 

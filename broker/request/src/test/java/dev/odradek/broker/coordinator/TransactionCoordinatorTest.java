@@ -99,6 +99,7 @@ class TransactionCoordinatorTest {
                                     "CONTROLLER")),
                     clock,
                     tasks,
+                    new CoordinatorBudget(clock),
                     cluster);
     private final Map<Integer, MemoryLog> logs = new HashMap<>();
     private final InitProducerIdHandler init = new InitProducerIdHandler(producerIds, transactions);
@@ -208,7 +209,9 @@ class TransactionCoordinatorTest {
                         QuickStart.properties(
                                 Path.of("data"),
                                 List.of("transaction.two.phase.commit.enable=true")));
-        var enabled = TransactionCoordinator.open(config, clock, tasks, cluster);
+        var enabled =
+                TransactionCoordinator.open(
+                        config, clock, tasks, new CoordinatorBudget(clock), cluster);
         enabled.onElection(new MemoryLog(enabled.partitionFor("id"), 0));
         tasks.runDue();
         assertThat(call(new InitProducerIdHandler(producerIds, enabled), 6, request).errorCode())

@@ -11,6 +11,7 @@ import dev.odradek.broker.config.StreamsGroupConfig;
 import dev.odradek.broker.config.table.GroupSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.coordinator.CoordinatorBudget;
 import dev.odradek.broker.coordinator.CoordinatorMetrics;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.EndOffsets;
@@ -63,6 +64,7 @@ public final class CoordinatorsPart implements NodePart {
     private final int requestTimeoutMs;
     private final GroupTopics groupTopics;
     private final TopicCreation topicCreation;
+    private final CoordinatorBudget budget;
     private final ShareCoordinator shares;
     private final ShareStates shareStates;
     private final GroupMeters groupMeters;
@@ -106,7 +108,12 @@ public final class CoordinatorsPart implements NodePart {
         this.topicCreation =
                 new TopicCreation(node.metadata().cluster(), node.live(), controller::createTopics);
 
-        this.shares = ShareCoordinator.open(config, node.clock(), node.tasks(), groupTopics);
+        this.budget = new CoordinatorBudget(node.clock());
+        budget.configure(node.live().current());
+        node.live().onChange(budget::configure);
+
+        this.shares =
+                ShareCoordinator.open(config, node.clock(), node.tasks(), budget, groupTopics);
         this.shareStates = shareStateClient(replication.queue());
 
         int threads = config.get(GroupSettings.GROUP_COORDINATOR_BACKGROUND_THREADS);
@@ -182,6 +189,7 @@ public final class CoordinatorsPart implements NodePart {
                 node.config(),
                 node.clock(),
                 node.tasks(),
+                budget,
                 node.environment().random(),
                 cluster,
                 assignors,
@@ -216,6 +224,7 @@ public final class CoordinatorsPart implements NodePart {
                 node.config(),
                 node.clock(),
                 node.tasks(),
+                budget,
                 new BrokerTransactionCluster(
                         node.metadata().cluster(), groups, producerIds, markerSender));
     }
@@ -304,6 +313,7 @@ public final class CoordinatorsPart implements NodePart {
     @Override
     public void addTo(NodeReport.Builder report) {
         hanging.addTo(report);
+        budget.addTo(report);
     }
 
     @Override
@@ -313,6 +323,7 @@ public final class CoordinatorsPart implements NodePart {
         metrics.gauge(
                 "odradek.server:type=Transactions,name=HangingPartitionCount",
                 hanging::partitionCount);
+        budget.addMetrics(metrics);
         CoordinatorMetrics.addShares(metrics, shares);
         CoordinatorMetrics.addPruning(metrics, partitions, shares.runtime()::partitionCount);
     }
