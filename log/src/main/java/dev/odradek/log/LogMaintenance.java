@@ -4,6 +4,7 @@ import dev.odradek.base.disk.FileStamp;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.compact.CleanableLog;
+import dev.odradek.log.producer.EntryKind;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.segment.PartitionDirectoryName;
@@ -261,6 +262,27 @@ public final class LogMaintenance {
         }
     }
 
+    /// See [ProducerStates#bytesByKind]. Does not block on disk I/O.
+    public long[] producerBytes() {
+        return producers.bytesByKind();
+    }
+
+    /// Whether the node can delay the clients that add producers to this log.
+    public boolean isLeader() {
+        return state.isLeader;
+    }
+
+    /// See [ProducerStates#expireEarly].
+    public void expireProducersEarly(EntryKind kind, long keptBytes) {
+        state.lock.lock();
+        try {
+            producers.expireEarly(kind, keptBytes);
+            state.updateFirstUnstableOffset();
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
     // --- Compaction ------------------------------------------------------------------------------
 
     /// Returns the cleaner's view of this log.
@@ -493,6 +515,7 @@ public final class LogMaintenance {
 
     private void closeFiles() {
         state.health.close();
+        producers.setCharged(false);
         epochFile.close();
         flush.close();
         for (Segment segment : state.segments.all()) {

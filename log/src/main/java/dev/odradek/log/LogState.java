@@ -73,6 +73,8 @@ final class LogState {
     // no transaction is open.
     volatile long oldestTransactionMs = -1;
     volatile int producerCount;
+    // Whether a leader epoch has begun here since the last replicated append.
+    volatile boolean isLeader;
     volatile LeaderEpochs epochs;
     // Incremented at the start and the end of each truncation, which invalidates positions found
     // before or during it.
@@ -122,6 +124,7 @@ final class LogState {
         this.highWatermark = localStartOffset();
         this.epochs = recovered.epochs();
         this.startsAtCheckpoint = config.tiering().enabled();
+        producers.setCharged(true);
         updateFirstUnstableOffset();
     }
 

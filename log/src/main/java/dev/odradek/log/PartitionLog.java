@@ -409,6 +409,9 @@ public final class PartitionLog {
         state.lock.lock();
         try {
             state.health.checkAppendable();
+            if (state.isLeader) {
+                state.isLeader = false;
+            }
             append.acceptOffsets(state.end.offset());
             return appended(appender.append(append, VerificationGuard.NONE, 0));
         } catch (IOException e) {
@@ -441,6 +444,7 @@ public final class PartitionLog {
     /// Records that `epoch` starts at `startOffset`. A new leader calls this before its first
     /// append. The epoch becomes durable with its first record.
     public void assignEpoch(int epoch, long startOffset) {
+        state.isLeader = true;
         state.changeEpochs(epochs -> epochs.assign(epoch, startOffset));
     }
 

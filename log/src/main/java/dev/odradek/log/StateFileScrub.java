@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFile;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.segment.Segment;
@@ -57,15 +58,20 @@ final class StateFileScrub {
     /// Counts as no repair, because a power failure can tear the snapshot of a recent roll.
     private void scrubSnapshot(Segment segment, long offset) throws IOException {
         Path path = SegmentFiles.path(state.directory, offset, SegmentFiles.Kind.PRODUCER_SNAPSHOT);
-        var file = new StateFile(disk, path, ProducerSnapshot::isValid);
-        if (file.problem() == null) {
+        StateFile.Reading reading =
+                () -> {
+                    try (DiskFile file = disk.open(path, Disk.Access.READ_DEVICE)) {
+                        return ProducerSnapshot.decode(file, _ -> {});
+                    }
+                };
+        if (StateFile.problem(reading) == null) {
             return;
         }
         state.segmentsLock.lock();
         try {
             if (isInUse(segment)
                     && snapshotsIn(segment, offset + 1).contains(offset)
-                    && file.problem() instanceof String problem
+                    && StateFile.problem(reading) instanceof String problem
                     && new BoundarySnapshots(state).rewrite(offset)) {
                 log.warn(
                         "Repaired {}, which {}. Check the disk, unless the machine has lost power recently",

@@ -17,6 +17,7 @@ import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.compact.CleanableLog;
 import dev.odradek.log.compact.LogCleaner;
 import dev.odradek.log.node.LogDirectoryView.FutureLog;
+import dev.odradek.log.producer.ProducerBudget;
 import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.log.segment.PartitionDirectoryName.Purpose;
 import dev.odradek.wire.TopicPartition;
@@ -326,6 +327,7 @@ public final class LogDirectories {
     /// after every log has its topic config: the broker defaults could delete records that a topic
     /// must keep.
     public void startMaintenance() {
+        new EarlyExpiryTask(producerBudget(), this, timers).start();
         for (LogDirectory directory : directories) {
             writeBack(directory.path()).start();
             new DirectoryMaintenance(directory, all(), checkpoints).start(settings);
@@ -333,6 +335,10 @@ public final class LogDirectories {
                 renames.deleteLater(settings.initialDelayMs(), path);
             }
         }
+    }
+
+    public ProducerBudget producerBudget() {
+        return settings.producers().budget();
     }
 
     private List<CleanableLog> compactedLogs() {

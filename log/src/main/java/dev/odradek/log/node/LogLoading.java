@@ -35,9 +35,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +68,7 @@ final class LogLoading {
     private final AtomicInteger resumedCount = new AtomicInteger();
     private final AtomicLong progressLoggedMs = new AtomicLong();
     private final StartupLosses losses = new StartupLosses();
+    private final AtomicBoolean isExpiryDue = new AtomicBoolean();
     private volatile @Nullable ConfinedLoss confinedLoss;
 
     LogLoading(
@@ -84,6 +87,7 @@ final class LogLoading {
     void load(Tasks tasks, List<LogDirectory> directories) {
         long startedMs = environment.clock().monotonicMs();
         progressLoggedMs.set(startedMs);
+        settings.producers().budget().onPressure(() -> isExpiryDue.set(true));
         int threads = settings.threads().recovery().getAsInt() * directories.size();
         try (WorkerPool pool = tasks.pool("log-recovery", threads)) {
             for (LogDirectory directory : directories) {
@@ -324,6 +328,7 @@ final class LogLoading {
                                         + " Move the outdated copy out of the log directories",
                                 null));
             }
+            expireProducersIfDue();
         } catch (IOException e) {
             recordLoadFailure(found.directory(), path, "failed to load the log: " + e, e);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
@@ -331,6 +336,15 @@ final class LogLoading {
             failures.add(new LogDirectoryException(path, "failed to load the log: " + e, e));
         } finally {
             logProgress(loadedCount.incrementAndGet());
+        }
+    }
+
+    /// Leaves room for the producers of the remaining logs.
+    private void expireProducersIfDue() {
+        if (isExpiryDue.getAndSet(false)) {
+            Stream<PartitionLog> loaded =
+                    Stream.concat(logs.values().stream(), futures.values().stream());
+            new EarlyExpiry(settings.producers().budget(), loaded, (_, task) -> task.run()).run();
         }
     }
 

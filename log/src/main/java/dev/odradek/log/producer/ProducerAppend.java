@@ -106,6 +106,7 @@ final class ProducerAppend {
                             !marker.commit()));
         }
         after.endTransaction(epoch, marker.coordinatorEpoch(), marker.timestampMs());
+        after.appendOffset(offset);
         return null;
     }
 

@@ -12,6 +12,12 @@ public final class ProducerEntry {
     /// retry is lost.
     static final int BATCHES_KEPT = 10;
 
+    private static final int BASE_BYTES = 124;
+    private static final int BATCH_BYTES = 36;
+
+    /// The [#heapBytes] after the first batch.
+    static final int FIRST_BYTES = BASE_BYTES + BATCH_BYTES;
+
     private final long producerId;
     // Oldest first. The array starts small, because most producers of a partition have one or two
     // batches.
@@ -21,6 +27,7 @@ public final class ProducerEntry {
     private int coordinatorEpoch;
     private long lastTimestampMs;
     private long transactionFirstOffset;
+    private long appendOffset = -1;
 
     /// Creates the entry of a producer that has written nothing yet.
     ProducerEntry(long producerId) {
@@ -51,6 +58,7 @@ public final class ProducerEntry {
                         transactionFirstOffset);
         copy.batches = batches.clone();
         copy.batchCount = batchCount;
+        copy.appendOffset = appendOffset;
         return copy;
     }
 
@@ -90,6 +98,21 @@ public final class ProducerEntry {
         return batchCount == 0 ? -1 : newest().lastOffset();
     }
 
+    /// Returns the offset of the last record or marker, or -1 if it is unknown.
+    long appendOffset() {
+        return appendOffset;
+    }
+
+    void appendOffset(long offset) {
+        appendOffset = offset;
+    }
+
+    /// Estimates the heap, including the entry's place in a hash table. It changes only with the
+    /// first few batches, so that later appends need not update the [ProducerBudget].
+    int heapBytes() {
+        return BASE_BYTES + BATCH_BYTES * batches.length;
+    }
+
     /// Whether a data batch has the next sequence number, and neither begins nor leaves a
     /// transaction.
     boolean isContinuedBy(RecordBatchView batch) {
@@ -98,6 +121,10 @@ public final class ProducerEntry {
         return batch.producerEpoch() == epoch
                 && batch.baseSequence() == lastSequence() + 1
                 && (batch.isTransactional() ? isInTransaction : !usesTransactions);
+    }
+
+    boolean hasOpenTransaction() {
+        return transactionFirstOffset >= 0;
     }
 
     boolean hasBatches() {
@@ -185,6 +212,7 @@ public final class ProducerEntry {
         }
         batches[batchCount++] = batch;
         lastTimestampMs = batch.timestampMs();
+        appendOffset = batch.lastOffset();
     }
 
     /// Prepends the batches of an earlier entry to this new entry, if both have the same epoch.

@@ -1,11 +1,15 @@
 package dev.odradek.log.producer;
 
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFile;
 import dev.odradek.wire.record.BatchLayout;
-import java.nio.BufferUnderflowException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,12 @@ public final class ProducerSnapshot {
     private static final int CRC_AT = Short.BYTES;
     private static final int ENTRIES_AT = CRC_AT + Integer.BYTES;
     private static final int ENTRY_BYTES = 8 + 2 + 4 + 8 + 4 + 8 + 4 + 8;
+    private static final int HEADER_BYTES = ENTRIES_AT + Integer.BYTES;
+
+    /// The number of entries that are read from a file at a time.
+    private static final int CHUNK_ENTRIES = 4_096;
+
+    private static final int CHUNK_BYTES = CHUNK_ENTRIES * ENTRY_BYTES;
 
     private ProducerSnapshot() {}
 
@@ -34,7 +44,7 @@ public final class ProducerSnapshot {
         for (ProducerEntry entry : entries) {
             count += Math.max(1, entry.batchCount());
         }
-        ByteBuffer bytes = ByteBuffer.allocate(ENTRIES_AT + Integer.BYTES + count * ENTRY_BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + count * ENTRY_BYTES);
         bytes.putShort(VERSION).putInt(0).putInt(count);
         for (ProducerEntry entry : entries) {
             for (int i = 0; i < entry.batchCount() - 1; i++) {
@@ -66,37 +76,85 @@ public final class ProducerSnapshot {
 
     /// Whether `content` is a complete snapshot with a matching CRC.
     public static boolean isValid(byte[] content) {
-        return decode(content) != null;
+        return decode(content, _ -> {});
     }
 
     /// Decodes a snapshot, or returns null if the content is corrupt.
     public static @Nullable List<ProducerEntry> decode(byte[] content) {
-        if (content.length < ENTRIES_AT + Integer.BYTES) {
-            return null;
+        var entries = new ArrayList<ProducerEntry>();
+        return decode(content, entries::add) ? entries : null;
+    }
+
+    /// Decodes a snapshot one producer at a time.
+    ///
+    /// @return false if the content is corrupt; the caller must then discard what it has received
+    static boolean decode(byte[] content, Consumer<ProducerEntry> onEntry) {
+        return decodeChunks(
+                (at, bytes) ->
+                        ByteBuffer.wrap(
+                                content, (int) at, Math.min(bytes, content.length - (int) at)),
+                onEntry);
+    }
+
+    /// Like [#decode(byte[], Consumer)], for a file that may be larger than the heap.
+    public static boolean decode(DiskFile file, Consumer<ProducerEntry> onEntry)
+            throws IOException {
+        return decodeChunks(
+                (at, bytes) -> {
+                    ByteBuffer chunk = ByteBuffer.allocate(bytes);
+                    file.read(chunk, at);
+                    return chunk.flip();
+                },
+                onEntry);
+    }
+
+    /// Like [#decode(DiskFile, Consumer)], for the snapshot as of `offset`.
+    public static boolean read(Disk disk, Path path, long offset, Consumer<ProducerEntry> onEntry)
+            throws IOException {
+        // Each entry stands for a batch, so a snapshot at a low offset is small.
+        if (offset <= CHUNK_ENTRIES) {
+            return decode(disk.read(path), onEntry);
         }
-        ByteBuffer bytes = ByteBuffer.wrap(content);
-        if (bytes.getShort() != VERSION || bytes.getInt() != crc(content)) {
-            return null;
+        try (DiskFile file = disk.open(path, Disk.Access.READ)) {
+            return decode(file, onEntry);
         }
-        int count = bytes.getInt();
-        if (count < 0 || count > bytes.remaining() / ENTRY_BYTES) {
-            return null;
+    }
+
+    private interface Chunks<X extends Exception> {
+        /// Returns fewer bytes only at the end of the content.
+        ByteBuffer read(long position, int bytes) throws X;
+    }
+
+    private static <X extends Exception> boolean decodeChunks(
+            Chunks<X> chunks, Consumer<ProducerEntry> onEntry) throws X {
+        ByteBuffer header = chunks.read(0, HEADER_BYTES);
+        if (header.remaining() < HEADER_BYTES || header.getShort() != VERSION) {
+            return false;
         }
-        var entries = new ArrayList<ProducerEntry>(count);
-        try {
-            for (int i = 0; i < count; i++) {
-                ProducerEntry entry = entry(bytes);
-                boolean again =
-                        !entries.isEmpty() && entries.getLast().producerId() == entry.producerId();
-                if (again) {
-                    entry.prependBatches(entries.removeLast());
+        int storedCrc = header.getInt();
+        var crc = new CRC32C();
+        crc.update(header.duplicate());
+        int remaining = header.getInt();
+        ProducerEntry previous = null;
+        boolean hasMore = true;
+        for (long at = HEADER_BYTES; hasMore; at += CHUNK_BYTES) {
+            ByteBuffer chunk = chunks.read(at, CHUNK_BYTES);
+            hasMore = chunk.remaining() == CHUNK_BYTES;
+            crc.update(chunk.duplicate());
+            for (; remaining > 0 && chunk.remaining() >= ENTRY_BYTES; remaining--) {
+                ProducerEntry entry = entry(chunk);
+                if (previous != null && previous.producerId() == entry.producerId()) {
+                    entry.prependBatches(previous);
+                } else if (previous != null) {
+                    onEntry.accept(previous);
                 }
-                entries.add(entry);
+                previous = entry;
             }
-        } catch (BufferUnderflowException e) {
-            return null;
         }
-        return entries;
+        if (previous != null) {
+            onEntry.accept(previous);
+        }
+        return remaining == 0 && (int) crc.getValue() == storedCrc;
     }
 
     private static ProducerEntry entry(ByteBuffer bytes) {

@@ -11,8 +11,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// The producer snapshot files of one log, by offset. Only the thread that holds the log's write
@@ -75,6 +77,11 @@ public final class ProducerSnapshotFiles {
         return disk.read(path(offset));
     }
 
+    /// See [ProducerSnapshot#read].
+    boolean decode(long offset, Consumer<ProducerEntry> onEntry) throws IOException {
+        return ProducerSnapshot.read(disk, path(offset), offset, onEntry);
+    }
+
     /// Writes and syncs a snapshot of the state as of `offset`.
     public void add(long offset, byte[] content) throws IOException {
         write(offset, content, true);
@@ -125,10 +132,11 @@ public final class ProducerSnapshotFiles {
 
     /// Deletes the snapshot at `offset` if it lists an open transaction.
     public void deleteIfInTransaction(long offset) throws IOException {
+        var firstOffsets = new LongSummaryStatistics();
         if (contains(offset)
                 && disk.exists(path(offset))
-                && ProducerSnapshot.decode(read(offset)) instanceof List<ProducerEntry> entries
-                && entries.stream().anyMatch(entry -> entry.transactionFirstOffset() >= 0)) {
+                && decode(offset, entry -> firstOffsets.accept(entry.transactionFirstOffset()))
+                && firstOffsets.getMax() >= 0) {
             delete(offset);
         }
     }

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,15 +28,17 @@ import org.slf4j.LoggerFactory;
 ///
 /// The monitor guards producers, transactions and verifications, and is never held during I/O. Only
 /// the thread that holds the log's write lock changes producers or touches snapshots, so that
-/// thread may read [#entries] without the monitor. An idle log without producers allocates nothing
-/// but this object.
+/// thread may read [#entries] without the monitor. An idle log without producers allocates only a
+/// few small objects.
+///
+/// Entries are also removed to keep within the [ProducerBudget], even while the state is loaded.
 public final class ProducerStates {
     private static final Logger log = LoggerFactory.getLogger(ProducerStates.class);
 
     private static final int SUMMARIZED_MAX = 16;
 
     private final ProducerSettings settings;
-    private Map<Long, ProducerEntry> producers = Map.of();
+    private final ProducerTable producers;
 
     @GuardedBy("this")
     private Map<Long, Verification> verifications = Map.of();
@@ -57,6 +60,7 @@ public final class ProducerStates {
     public ProducerStates(Disk disk, Path directory, ProducerSettings settings) {
         this.snapshots = new ProducerSnapshotFiles(disk, directory);
         this.settings = settings;
+        this.producers = new ProducerTable(settings.budget());
     }
 
     /// Returns the offset up to which the state reflects the log.
@@ -133,12 +137,10 @@ public final class ProducerStates {
     ///
     /// @return the transactions that ended, in order; call [#complete] for each
     public synchronized List<CompletedTransaction> apply(ProducerUpdate update) {
-        if (!update.appends.isEmpty() && producers.isEmpty()) {
-            producers = new HashMap<>();
-        }
+        producers.age(endOffset);
         for (ProducerAppend append : update.appends.values()) {
             long producerId = append.after().producerId();
-            producers.put(producerId, append.after());
+            producers.put(append.after());
             for (long firstOffset : append.begunTransactions) {
                 openTransactions.put(firstOffset, producerId);
             }
@@ -397,9 +399,7 @@ public final class ProducerStates {
     ///
     /// @param nowMs wall-clock time, like the producers' timestamps
     public synchronized void expire(long nowMs) {
-        if (!producers.isEmpty()) {
-            producers.values().removeIf(entry -> isExpired(entry, nowMs));
-        }
+        producers.removeIf(entry -> isExpired(entry, nowMs));
         if (!verifications.isEmpty()) {
             verifications
                     .values()
@@ -410,6 +410,37 @@ public final class ProducerStates {
     private boolean isExpired(ProducerEntry entry, long nowMs) {
         return entry.transactionFirstOffset() < 0
                 && nowMs - entry.lastTimestampMs() >= settings.expirationMs();
+    }
+
+    // --- Budget ----------------------------------------------------------------------------------
+
+    /// Sets whether the entries count toward the [ProducerBudget]; at first they do not. The owner
+    /// must end the charge before it abandons the state.
+    public synchronized void setCharged(boolean charged) {
+        producers.setCharged(charged);
+        if (!producers.isEmpty()) {
+            // Loaded entries become idle too, even if no producer appends.
+            producers.age(endOffset);
+        }
+    }
+
+    /// Returns the estimated heap of the entries, by the ordinal of [EntryKind].
+    public synchronized long[] bytesByKind() {
+        return producers.bytesByKind(cutoffs());
+    }
+
+    /// Removes the longest idle entries of a kind, until about `keptBytes` of them remain. The
+    /// caller holds the write lock, so event loops need not wait for the selection.
+    public void expireEarly(EntryKind kind, long keptBytes) {
+        ProducerTable.Remainder remainder = producers.without(kind, keptBytes, cutoffs());
+        synchronized (this) {
+            producers.retain(remainder);
+        }
+    }
+
+    private synchronized AppendAges.Cutoffs cutoffs() {
+        producers.age(endOffset);
+        return producers.cutoffs();
     }
 
     // --- Snapshots -------------------------------------------------------------------------------
@@ -424,17 +455,16 @@ public final class ProducerStates {
     public void reload(long logStartOffset, long offset, long nowMs) throws IOException {
         snapshots.deleteAfter(offset);
         snapshots.deleteUpTo(logStartOffset);
-        clear();
+        clear(offset);
         while (!snapshots.isEmpty()) {
             long newest = snapshots.latest();
-            List<ProducerEntry> entries = ProducerSnapshot.decode(snapshots.read(newest));
-            if (entries != null) {
-                load(entries, nowMs);
+            if (snapshots.decode(newest, entry -> load(entry, newest, nowMs))) {
                 endOffset = newest;
                 snapshotOffset = newest;
                 snapshotUnforced = true;
                 return;
             }
+            clear(offset);
             log.warn("Deleting corrupt producer state snapshot {}", snapshots.path(newest));
             snapshots.delete(newest);
         }
@@ -447,13 +477,15 @@ public final class ProducerStates {
     /// @param content the state in snapshot format, or null to read the snapshot file at `offset`
     /// @return false if the content is corrupt
     public boolean resume(byte @Nullable [] content, long offset, long nowMs) throws IOException {
-        byte[] bytes = content != null ? content : snapshots.read(offset);
-        List<ProducerEntry> entries =
-                bytes.length == 0 ? List.of() : ProducerSnapshot.decode(bytes);
-        if (entries == null) {
+        Consumer<ProducerEntry> load = entry -> load(entry, offset, nowMs);
+        boolean isValid =
+                content == null
+                        ? snapshots.decode(offset, load)
+                        : content.length == 0 || ProducerSnapshot.decode(content, load);
+        if (!isValid) {
+            clear(offset);
             return false;
         }
-        load(entries, nowMs);
         endOffset = offset;
         snapshotOffset = snapshots.latest();
         return true;
@@ -464,7 +496,7 @@ public final class ProducerStates {
     public void copyFrom(ProducerStates known) {
         synchronized (known) {
             synchronized (this) {
-                producers = known.producers.isEmpty() ? Map.of() : new HashMap<>(known.producers);
+                producers.copyFrom(known.producers);
                 copyVerificationsFrom(known);
                 openTransactions = new TreeMap<>(known.openTransactions);
                 unreplicatedEnds = new TreeMap<>(known.unreplicatedEnds);
@@ -498,29 +530,32 @@ public final class ProducerStates {
                 : ProducerSnapshot.encode(producers.values());
     }
 
-    private synchronized void load(List<ProducerEntry> entries, long nowMs) {
-        for (ProducerEntry entry : entries) {
-            if (!isExpired(entry, nowMs)) {
-                if (producers.isEmpty()) {
-                    producers = new HashMap<>();
-                }
-                producers.put(entry.producerId(), entry);
-                if (entry.transactionFirstOffset() >= 0) {
-                    openTransactions.put(entry.transactionFirstOffset(), entry.producerId());
-                }
-            }
+    /// @param offset the offset of the entry's snapshot
+    private synchronized void load(ProducerEntry entry, long offset, long nowMs) {
+        if (isExpired(entry, nowMs)) {
+            return;
+        }
+        if (!entry.hasBatches()) {
+            // A snapshot does not have the offsets of markers.
+            entry.appendOffset(offset - 1);
+        }
+        producers.put(entry);
+        if (entry.transactionFirstOffset() >= 0) {
+            openTransactions.put(entry.transactionFirstOffset(), entry.producerId());
         }
     }
 
-    private synchronized void clear() {
-        producers = Map.of();
+    /// @param offset the batches below it stay in the log
+    private synchronized void clear(long offset) {
+        producers.clear(offset, endOffset);
+        endOffset = Math.min(endOffset, offset);
         openTransactions = new TreeMap<>();
         unreplicatedEnds = new TreeMap<>();
     }
 
     /// Clears all state and snapshots, for an empty log that starts at `offset`.
     public void restartAt(long offset) throws IOException {
-        clear();
+        clear(0);
         snapshots.deleteUpTo(Long.MAX_VALUE);
         endOffset = offset;
         snapshotOffset = offset;

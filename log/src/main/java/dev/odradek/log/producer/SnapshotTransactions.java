@@ -1,6 +1,6 @@
 package dev.odradek.log.producer;
 
-import java.util.List;
+import java.util.LongSummaryStatistics;
 
 /// Reads the open transactions from the content of a producer snapshot.
 public final class SnapshotTransactions {
@@ -11,14 +11,14 @@ public final class SnapshotTransactions {
     /// @return 0 if the snapshot is corrupt or empty. An empty one proves nothing, because it may
     ///   stand in for a snapshot that was lost
     public static long decidedBelow(byte[] snapshot) {
-        List<ProducerEntry> entries = ProducerSnapshot.decode(snapshot);
-        if (entries == null || entries.isEmpty()) {
-            return 0;
-        }
-        return entries.stream()
-                .mapToLong(ProducerEntry::transactionFirstOffset)
-                .filter(firstOffset -> firstOffset >= 0)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        var offsets = new LongSummaryStatistics();
+        boolean isValid =
+                ProducerSnapshot.decode(
+                        snapshot,
+                        entry -> {
+                            long firstOffset = entry.transactionFirstOffset();
+                            offsets.accept(firstOffset < 0 ? Long.MAX_VALUE : firstOffset);
+                        });
+        return isValid && offsets.getCount() > 0 ? offsets.getMin() : 0;
     }
 }

@@ -88,7 +88,14 @@ public final class LogRecovery {
         var lost = new LostRecords(request, summary);
         var epochs = new RecoveredEpochs(request, summary);
         RecoveryPlan plan = RecoveryPlan.prepare(request, lost, epochs);
-        return new LogRecovery(request, check, plan, lost, epochs).run();
+        var recovery = new LogRecovery(request, check, plan, lost, epochs);
+        // The logs that load at the same time share the budget.
+        recovery.producers.setCharged(true);
+        try {
+            return recovery.run();
+        } finally {
+            recovery.producers.setCharged(false);
+        }
     }
 
     /// Returns the empty log of a newly created directory, without reading it.

@@ -50,8 +50,14 @@ public final class SummarizedLog {
         }
         var producers = new ProducerStates(disk, request.directory(), request.producers());
         producers.snapshots().addAll(summary.snapshots());
-        if (!producers.resume(summary.producers(), summary.logEndOffset(), request.nowMs())) {
-            return null;
+        // The logs that load at the same time share the budget.
+        producers.setCharged(true);
+        try {
+            if (!producers.resume(summary.producers(), summary.logEndOffset(), request.nowMs())) {
+                return null;
+            }
+        } finally {
+            producers.setCharged(false);
         }
         producers.snapshots().deleteStrays(segments);
         return new RecoveredLog(

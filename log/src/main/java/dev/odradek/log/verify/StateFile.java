@@ -20,6 +20,12 @@ public record StateFile(Disk disk, Path path, Test test) {
         boolean isRight(byte[] content) throws CorruptCheckpointException;
     }
 
+    /// A [Test] that reads the file itself.
+    @FunctionalInterface
+    public interface Reading {
+        boolean isRight() throws IOException;
+    }
+
     @FunctionalInterface
     public interface Rewrite {
         void run() throws IOException;
@@ -27,8 +33,13 @@ public record StateFile(Disk disk, Path path, Test test) {
 
     /// Returns what is wrong with the content on the device, or null.
     public @Nullable String problem() throws IOException {
+        return problem(() -> test.isRight(disk.readDevice(path)));
+    }
+
+    /// Like [#problem()], for a file that may be too large to be read at once.
+    public static @Nullable String problem(Reading reading) throws IOException {
         try {
-            return test.isRight(disk.readDevice(path)) ? null : "had the wrong content";
+            return reading.isRight() ? null : "had the wrong content";
         } catch (NoSuchFileException _) {
             return "was missing";
         } catch (CorruptCheckpointException _) {

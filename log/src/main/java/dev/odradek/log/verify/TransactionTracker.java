@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the transactions of a log from some offset on. A transaction may have begun before that
@@ -52,25 +53,32 @@ public final class TransactionTracker {
     /// @param offset the offset of the snapshot
     public static @Nullable TransactionTracker ofSnapshot(Disk disk, Path snapshot, long offset)
             throws IOException {
-        List<ProducerEntry> entries;
+        var state = new TransactionTracker();
+        var isEmpty = new AtomicBoolean(true);
         try {
-            entries = ProducerSnapshot.decode(disk.read(snapshot));
+            boolean isValid =
+                    ProducerSnapshot.read(
+                            disk,
+                            snapshot,
+                            offset,
+                            entry -> {
+                                isEmpty.set(false);
+                                state.load(entry, offset);
+                            });
+            return isValid && !isEmpty.get() ? state : null;
         } catch (NoSuchFileException e) {
             return null;
         }
-        if (entries == null || entries.isEmpty()) {
-            return null;
+    }
+
+    /// Skips producers without transactions, of which there may be more than the heap can hold.
+    private void load(ProducerEntry entry, long offset) {
+        long first = entry.transactionFirstOffset();
+        if (first != NONE) {
+            set(entry.producerId(), new Start(first, first, entry.epoch()));
+        } else if (entry.coordinatorEpoch() >= 0) {
+            set(entry.producerId(), Start.notBefore(offset));
         }
-        var state = new TransactionTracker();
-        for (ProducerEntry entry : entries) {
-            long first = entry.transactionFirstOffset();
-            state.set(
-                    entry.producerId(),
-                    first == NONE
-                            ? Start.notBefore(offset)
-                            : new Start(first, first, entry.epoch()));
-        }
-        return state;
     }
 
     /// Applies the next batch of the log, of which only the header is needed.

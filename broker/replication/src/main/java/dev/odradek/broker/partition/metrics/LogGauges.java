@@ -7,6 +7,7 @@ import dev.odradek.base.measure.Timer;
 import dev.odradek.log.DiskVolume;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectories;
+import dev.odradek.log.producer.ProducerBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,7 @@ public final class LogGauges {
                 MANAGER + "LogDirectoryCordoned",
                 logs,
                 path -> logs.isCordoned(path) ? 1 : 0);
+        addProducers(metrics, logs.producerBudget());
         logs.paths().forEach(path -> addSpace(metrics, path, () -> logs.volume(path)));
         CleanerGauges.add(metrics, logs);
         var current =
@@ -72,6 +74,16 @@ public final class LogGauges {
             metrics.addAll(
                     EACH.formatted(name) + ",is-future=*", new FutureSource(futures.source(value)));
         });
+    }
+
+    private static void addProducers(Metrics metrics, ProducerBudget budget) {
+        String prefix = "odradek.log:type=ProducerState,name=";
+        metrics.gauge(prefix + "UsedBytes", budget::usedBytes);
+        metrics.gauge(prefix + "LimitBytes", budget::limitBytes);
+        metrics.gauge(prefix + "ExpiredEntries", budget::expiredCount);
+        metrics.gauge(prefix + "DroppedEntries", budget::droppedCount);
+        metrics.gauge(prefix + "DelayedRequests", budget::delayedCount);
+        metrics.gauge(prefix + "AllowsDuplicates", () -> budget.allowsDuplicates() ? 1 : 0);
     }
 
     /// Adds the size, the capacity and the usable bytes of a directory's file system.

@@ -11,6 +11,7 @@ import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.config.table.TransactionSettings;
+import dev.odradek.broker.dispatch.heap.NodeHeap;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.compact.CleanerLimits;
@@ -18,6 +19,7 @@ import dev.odradek.log.node.FlushWindow;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectorySettings;
 import dev.odradek.log.node.LogStartup;
+import dev.odradek.log.producer.ProducerBudget;
 import dev.odradek.log.producer.ProducerSettings;
 import dev.odradek.metadata.BalancerSettings;
 import java.nio.file.Path;
@@ -37,7 +39,7 @@ final class LogSetup {
             String clusterId,
             Map<Path, String> unusable) {
         BrokerConfig config = live.current();
-        var producers = ProducerSettings.defaults();
+        var producers = new ProducerSettings(0, true, new ProducerBudget(environment.clock()));
         configureProducers(producers, config);
         live.onChange(changed -> configureProducers(producers, changed));
         var counts = new LiveThreadCounts(live::current, environment.tasks().processors());
@@ -107,6 +109,10 @@ final class LogSetup {
         producers.change(
                 config.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
                 config.get(TransactionSettings.TRANSACTION_PARTITION_VERIFICATION_ENABLE));
+        producers
+                .budget()
+                .limitBytes(
+                        NodeHeap.stateLimitBytes(config.get(OwnSettings.PRODUCER_STATE_MAX_BYTES)));
     }
 
     private static void limitMoves(LogDirectories logs, BrokerConfig config) {

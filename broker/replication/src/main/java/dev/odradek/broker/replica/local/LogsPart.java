@@ -5,8 +5,11 @@ import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.node.NodeProblem;
+import dev.odradek.broker.node.NodeReport;
 import dev.odradek.broker.partition.metrics.LogGauges;
 import dev.odradek.log.node.LogDirectories;
+import dev.odradek.log.producer.ProducerBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +17,9 @@ import java.util.Map;
 /// The log directories of a broker. Any other [NodePart] may write to the logs until that part is
 /// closed, so the logs are closed separately and last, in [#closeLogs].
 public final class LogsPart implements NodePart {
+    /// Just below the part of the limit that an early expiry leaves, so that a leak stays visible.
+    private static final double LARGE_PRODUCER_STATE = 0.6;
+
     private final LiveConfig live;
     private final LogDirectories directories;
 
@@ -44,6 +50,16 @@ public final class LogsPart implements NodePart {
     @Override
     public void addMetrics(Metrics metrics) {
         LogGauges.add(metrics, directories);
+    }
+
+    @Override
+    public void addTo(NodeReport.Builder report) {
+        ProducerBudget budget = directories.producerBudget();
+        if (budget.allowsDuplicates()) {
+            report.add(NodeProblem.of(NodeProblem.Kind.PRODUCER_STATE_DROPPED, budget.usage()));
+        } else if (budget.usedBytes() > LARGE_PRODUCER_STATE * budget.limitBytes()) {
+            report.add(NodeProblem.of(NodeProblem.Kind.PRODUCER_STATE_LARGE, budget.usage()));
+        }
     }
 
     /// Flushes the logs and marks the shutdown as clean. If the broker never registered, the logs
