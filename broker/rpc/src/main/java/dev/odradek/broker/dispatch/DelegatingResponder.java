@@ -25,6 +25,11 @@ public abstract class DelegatingResponder<R extends Message> implements Responde
     }
 
     @Override
+    public void throttle(int timeMs) {
+        delegate.throttle(timeMs);
+    }
+
+    @Override
     public FrameProgress frameProgress() {
         return delegate.frameProgress();
     }

@@ -28,6 +28,9 @@ public interface Responder<R extends Message> {
     /// @throws dev.odradek.base.check.BrokenInvariantException if the request was already completed
     void closeConnection(String reason);
 
+    /// Neither reads nor starts further requests of the connection for the given time.
+    default void throttle(int timeMs) {}
+
     /// Returns the progress callbacks for a handler that [RequestHandler#readsFrame()].
     default FrameProgress frameProgress() {
         return FrameProgress.NONE;

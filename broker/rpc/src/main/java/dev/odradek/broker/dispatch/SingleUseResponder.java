@@ -39,6 +39,11 @@ final class SingleUseResponder<R extends Message> implements Responder<R>, Frame
     }
 
     @Override
+    public void throttle(int timeMs) {
+        slot.throttle(timeMs);
+    }
+
+    @Override
     public void delayed() {
         slot.pauseReading();
     }

@@ -21,7 +21,7 @@ public final class ProduceHandlers implements NodePart {
     private static final int VERIFICATION_VERSION = 5;
 
     private final TransactionVerifier verifier;
-    private final ProduceHandler produce;
+    private final NewProducerThrottle produce;
 
     /// @param validator null on a broker without a schema registry
     public ProduceHandlers(
@@ -49,9 +49,12 @@ public final class ProduceHandlers implements NodePart {
         this.verifier =
                 new TransactionVerifier(
                         sender, coordinators.transactionGate(), node.clock(), node.live()::current);
-        this.produce =
+        var handler =
                 new ProduceHandler(
                         replication.lookup(), io.appender(), leaders, verifier, validator);
+        this.produce =
+                new NewProducerThrottle(
+                        handler, replication.lookup(), replication.logs().producerBudget());
     }
 
     public TransactionVerifier verifier() {

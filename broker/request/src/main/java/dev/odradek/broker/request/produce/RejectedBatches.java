@@ -46,7 +46,11 @@ final class RejectedBatches {
     /// One incoming batch for a partition.
     ///
     /// @param sequence the sequence number of its first record
-    record IncomingBatch(Key key, short epoch, int sequence) {}
+    record IncomingBatch(Key key, short epoch, int sequence) {
+        long producerId() {
+            return key.producerId;
+        }
+    }
 
     /// @param topic the topic name or ID; a connection always uses the same form
     /// @param records the records that the producer sent for the partition
