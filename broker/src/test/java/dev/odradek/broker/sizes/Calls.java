@@ -1,5 +1,6 @@
 package dev.odradek.broker.sizes;
 
+import dev.odradek.broker.RunningNode;
 import dev.odradek.broker.sizes.Wire.Call;
 import dev.odradek.metadata.AclEntry;
 import dev.odradek.metadata.AclOperation;
@@ -17,6 +18,7 @@ import dev.odradek.wire.message.DeleteAclsRequest;
 import dev.odradek.wire.message.DeleteRecordsRequest;
 import dev.odradek.wire.message.DeleteTopicsRequest;
 import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.OffsetCommitRequest;
@@ -100,10 +102,15 @@ final class Calls {
     /// @param producerId -1 for a producer that is not idempotent
     static Call<ProduceResponse> produce(
             String topic, int partitions, long producerId, long timestampMs) {
+        return produce(topic, partitions, producerId, 0, timestampMs);
+    }
+
+    static Call<ProduceResponse> produce(
+            String topic, int partitions, long producerId, int sequence, long timestampMs) {
         ByteBuf batch = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(batch, Codec.NONE)) {
             if (producerId >= 0) {
-                builder.producer(producerId, (short) 0, 0);
+                builder.producer(producerId, (short) 0, sequence);
             }
             builder.append(timestampMs, new byte[1], new byte[10]);
             builder.finish();
@@ -237,6 +244,15 @@ final class Calls {
                         .activeTasks(List.of())
                         .standbyTasks(List.of())
                         .warmupTasks(List.of()));
+    }
+
+    static Call<?> findCoordinator(byte type) {
+        return new Call<>(
+                Apis.FIND_COORDINATOR,
+                6,
+                new FindCoordinatorRequest()
+                        .keyType(type)
+                        .coordinatorKeys(List.of("any:" + RunningNode.CLUSTER_ID + ":0")));
     }
 
     static Call<?> initProducer(String transactionalId) {

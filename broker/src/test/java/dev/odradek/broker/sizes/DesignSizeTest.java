@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +51,19 @@ class DesignSizeTest {
                     "%,d bytes of heap in use; the sizing page says %,d%n",
                     liveBytes, documentedBytes);
             assertThat((double) liveBytes / documentedBytes).isBetween(0.7, 1.2);
+            assertStateIsBelowItsLimits(site, 2 * documentedBytes);
         }
+    }
+
+    /// With the recommended heap, no producer may expire early, and no warning may be logged.
+    private static void assertStateIsBelowItsLimits(Site site, long heapBytes) throws Exception {
+        assertThat(
+                        Pattern.compile(
+                                        "(?m)^odradek_\\w+(coordinator|producer)state_usedbytes (.*)")
+                                .matcher(site.get(site.page("/metrics")).body())
+                                .results())
+                .hasSize(2)
+                .allMatch(used -> Double.parseDouble(used.group(2)) < heapBytes / 4.0 * 0.75);
     }
 
     /// @return the heap that the sizing page predicts

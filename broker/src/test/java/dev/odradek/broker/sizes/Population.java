@@ -9,7 +9,6 @@ import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerRegistrationRequest;
-import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.ListGroupsRequest;
 import dev.odradek.wire.message.ListTransactionsRequest;
 import java.io.IOException;
@@ -47,14 +46,7 @@ final class Population implements AutoCloseable {
         wire.call(Calls.createTopics(List.of(PROBE), 1, 1, Map.of()));
         wire.await(Calls.produce(PROBE, 1, -1, System.currentTimeMillis()));
         for (byte type = 0; type <= 2; type++) {
-            wire.await(
-                    new Call<>(
-                            Apis.FIND_COORDINATOR,
-                            6,
-                            new FindCoordinatorRequest()
-                                    .keyType(type)
-                                    .coordinatorKeys(
-                                            List.of("any:" + RunningNode.CLUSTER_ID + ":0"))));
+            wire.await(Calls.findCoordinator(type));
         }
         wire.await(new Call<>(Apis.LIST_GROUPS, 4, new ListGroupsRequest()));
         wire.await(new Call<>(Apis.LIST_TRANSACTIONS, 0, new ListTransactionsRequest()));

@@ -20,6 +20,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 
 /// A blocking connection that is patient enough for a node under load.
@@ -63,13 +65,36 @@ final class Wire implements AutoCloseable {
 
     /// Makes the calls for a range of numbers, with several in flight.
     void callAll(int from, int until, IntFunction<Call<?>> calls) throws IOException {
+        callAll(from, until, calls, Wire::checked);
+    }
+
+    /// Like [#callAll], but tolerates error codes.
+    ///
+    /// @return the number of responses without any
+    int tryAll(int from, int until, IntFunction<Call<?>> calls) throws IOException {
+        var successes = new AtomicInteger();
+        callAll(
+                from,
+                until,
+                calls,
+                (call, response) ->
+                        successes.addAndGet(failures(call, response).length == 0 ? 1 : 0));
+        return successes.get();
+    }
+
+    private void callAll(
+            int from,
+            int until,
+            IntFunction<Call<?>> calls,
+            BiConsumer<Call<?>, Message> onResponse)
+            throws IOException {
         var sent = new ArrayDeque<Call<?>>();
         for (int number = from; number < until; number++) {
             sent.add(calls.apply(number));
             send(sent.getLast());
             while (sent.size() >= (number + 1 < until ? IN_FLIGHT : 1)) {
                 Call<?> first = sent.remove();
-                checked(first, receive(first));
+                onResponse.accept(first, receive(first));
             }
         }
     }
