@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.sizes.Wire.Call;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListGroupsRequest;
 import dev.odradek.wire.message.ListTransactionsRequest;
@@ -12,9 +13,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -31,8 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("long")
 class LeakedStateHeapTest {
     private static final int HEAP_MB = 96;
-    private static final int ENTRIES = Integer.getInteger("odradek.sizes.leaked", 250_000);
-    private static final int ENTRIES_PER_ROUND = 50_000;
+    private static final int ENTRIES = Integer.getInteger("odradek.sizes.leaked", 300_000);
+    private static final int ENTRIES_PER_ROUND = 100_000;
     private static final int OFFSETS_PER_GROUP = 100;
     private static final String LEAKED = "leaked";
     private static final String OLD = "old";
@@ -237,12 +238,15 @@ class LeakedStateHeapTest {
         try (Wire old = site.connect();
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int first = 0; first < ENTRIES / PARTITIONS; first += CONNECTIONS) {
-                List<Callable<?>> tasks =
-                        Calls.each(
-                                first,
-                                first + CONNECTIONS,
-                                number -> () -> produceOnce(1_000L + number));
-                for (Future<?> each : tasks.stream().map(threads::submit).toList()) {
+                var responses = new ArrayList<Future<?>>();
+                for (int number = first; number < first + CONNECTIONS; number++) {
+                    // One at a time, because a full listen backlog makes a client wait for long.
+                    Wire wire = site.connect();
+                    wire.call(new Call<>(Apis.API_VERSIONS, 0, new ApiVersionsRequest()));
+                    long producerId = 1_000L + number;
+                    responses.add(threads.submit(() -> produceAndClose(wire, producerId)));
+                }
+                for (Future<?> each : responses) {
                     each.get();
                 }
                 useOldClients(old);
@@ -250,8 +254,8 @@ class LeakedStateHeapTest {
         }
     }
 
-    private ProduceResponse produceOnce(long producerId) throws IOException {
-        try (Wire wire = site.connect()) {
+    private static ProduceResponse produceAndClose(Wire wire, long producerId) throws IOException {
+        try (wire) {
             return wire.call(
                     Calls.produce(LEAKED, PARTITIONS, producerId, System.currentTimeMillis()));
         }
