@@ -81,8 +81,9 @@ public final class ProducerBudget {
         return usedBytes.get() > eighths(6);
     }
 
-    /// Sets the listener that runs under pressure, whenever the entries have grown by a sixteenth
-    /// of the limit. It must not block, because its caller may hold any lock of a log.
+    /// Sets the listener that runs when pressure begins, and whenever the entries have grown by
+    /// another sixteenth of the limit. It must not block, because its caller may hold any lock of a
+    /// log.
     public void onPressure(Runnable listener) {
         onPressure = listener;
     }
@@ -91,7 +92,10 @@ public final class ProducerBudget {
         long used = usedBytes.addAndGet(bytes);
         if (bytes < 0) {
             notifiedBytes.accumulateAndGet(used, Math::min);
-        } else if (isUnderPressure() && used - notifiedBytes.get() > limitBytes / 16) {
+            return;
+        }
+        boolean beginsPressure = used - bytes <= eighths(6);
+        if (used > eighths(6) && (beginsPressure || used - notifiedBytes.get() > limitBytes / 16)) {
             notifiedBytes.set(used);
             onPressure.run();
         }

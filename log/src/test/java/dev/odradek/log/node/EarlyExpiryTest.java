@@ -133,6 +133,22 @@ final class EarlyExpiryTest {
     }
 
     @Test
+    void noticesPressureThatReturnsSlowly() {
+        start(LIMIT);
+        PartitionLog log = follower(0);
+        add(log, 0, 20);
+        node.tasks.runForMs(IDLE_MS);
+        add(log, 20, 590);
+        node.tasks.runForMs(60_000);
+        assertThat(budget.isUnderPressure()).isFalse();
+
+        add(log, 610, 20);
+        node.tasks.runForMs(IDLE_MS);
+
+        assertThat(budget.isUnderPressure()).isFalse();
+    }
+
+    @Test
     void followerMakesRoomForWhatItsLeaderHasAlreadyReplaced() {
         start(LIMIT);
         PartitionLog log = follower(0);
