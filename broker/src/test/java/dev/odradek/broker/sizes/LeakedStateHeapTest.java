@@ -2,6 +2,7 @@ package dev.odradek.broker.sizes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.RunningNode;
 import dev.odradek.broker.sizes.Wire.Call;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ApiVersionsRequest;
@@ -162,9 +163,12 @@ class LeakedStateHeapTest {
     }
 
     private SizedProcess start() throws Exception {
-        var node =
-                SizedProcess.withHeap(
-                        site, site.node().with("broker.session.timeout.ms", "9000"), HEAP_MB);
+        // The timer of an initial delay counts as a member, but only for a few seconds.
+        RunningNode settings =
+                site.node()
+                        .with("broker.session.timeout.ms", "9000")
+                        .with("group.streams.initial.rebalance.delay.ms", "0");
+        var node = SizedProcess.withHeap(site, settings, HEAP_MB);
         try {
             site.logIn();
             try (Wire wire = site.connect()) {
