@@ -544,6 +544,64 @@ tests:
               runbook_url: docs/operating/runbook-alerts.md#a-leader-is-isolated
       - {eval_time: 3m, alertname: OdradekLeaderIsolated, exp_alerts: []}
 
+  - name: groups fill their limit
+    interval: 1m
+    input_series:
+      - *a1
+      - series: odradek_server_coordinatorstate_usedbytes{job="kafka", instance="a1"}
+        values: 75 80 80 80 99 100 100 70
+      - series: odradek_server_coordinatorstate_limitbytes{job="kafka", instance="a1"}
+        values: 100x7
+    alert_rule_test:
+      - {eval_time: 5m, alertname: OdradekCoordinatorStateLarge, exp_alerts: []}
+      - eval_time: 6m
+        alertname: OdradekCoordinatorStateLarge
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+            exp_annotations:
+              summary: Node 1 is near its limit for groups and transactional IDs.
+              runbook_url: docs/operating/runbook-alerts.md#groups-are-filling-the-heap
+      - {eval_time: 7m, alertname: OdradekCoordinatorStateLarge, exp_alerts: []}
+      - {eval_time: 5m, alertname: OdradekCoordinatorStateFull, exp_alerts: []}
+      - eval_time: 6m
+        alertname: OdradekCoordinatorStateFull
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+            exp_annotations:
+              summary: Node 1 rejects new groups and transactional IDs.
+              runbook_url: docs/operating/runbook-alerts.md#groups-are-filling-the-heap
+      - {eval_time: 7m, alertname: OdradekCoordinatorStateFull, exp_alerts: []}
+
+  - name: producers fill their limit
+    interval: 1m
+    input_series:
+      - *a1
+      - series: odradek_log_producerstate_usedbytes{job="kafka", instance="a1"}
+        values: 60 75 63 70 90 100 90 50
+      - series: odradek_log_producerstate_limitbytes{job="kafka", instance="a1"}
+        values: 100x7
+      - series: odradek_log_producerstate_allowsduplicates{job="kafka", instance="a1"}
+        values: 0 0 0 0 0 0 1 0
+    alert_rule_test:
+      - {eval_time: 5m, alertname: OdradekProducerStateLarge, exp_alerts: []}
+      - eval_time: 6m
+        alertname: OdradekProducerStateLarge
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+            exp_annotations:
+              summary: Node 1 is near its limit for the state of producers.
+              runbook_url: docs/operating/runbook-alerts.md#producers-are-filling-the-heap
+      - {eval_time: 7m, alertname: OdradekProducerStateLarge, exp_alerts: []}
+      - {eval_time: 5m, alertname: OdradekProducerStateDropped, exp_alerts: []}
+      - eval_time: 6m
+        alertname: OdradekProducerStateDropped
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+            exp_annotations:
+              summary: Node 1 has dropped the state of active producers, so their retries can cause duplicates.
+              runbook_url: docs/operating/runbook-alerts.md#producers-are-filling-the-heap
+      - {eval_time: 7m, alertname: OdradekProducerStateDropped, exp_alerts: []}
+
   - name: a transaction is hanging
     interval: 1m
     input_series:

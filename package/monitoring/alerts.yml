@@ -78,6 +78,49 @@ groups:
           summary: Node {{ $labels.node_id }} uses {{ $value | humanizePercentage }} of its heap.
           runbook_url: docs/operating/runbook-alerts.md#the-heap-is-almost-full
 
+      - alert: OdradekCoordinatorStateLarge
+        expr: |
+          (odradek_server_coordinatorstate_usedbytes / odradek_server_coordinatorstate_limitbytes > 0.75)
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} is near its limit for groups and transactional IDs.
+          runbook_url: docs/operating/runbook-alerts.md#groups-are-filling-the-heap
+
+      - alert: OdradekCoordinatorStateFull
+        expr: |
+          (odradek_server_coordinatorstate_usedbytes / odradek_server_coordinatorstate_limitbytes >= 1)
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Node {{ $labels.node_id }} rejects new groups and transactional IDs.
+          runbook_url: docs/operating/runbook-alerts.md#groups-are-filling-the-heap
+
+      - alert: OdradekProducerStateLarge
+        expr: |
+          (odradek_log_producerstate_usedbytes / odradek_log_producerstate_limitbytes > 0.6)
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} is near its limit for the state of producers.
+          runbook_url: docs/operating/runbook-alerts.md#producers-are-filling-the-heap
+
+      - alert: OdradekProducerStateDropped
+        expr: |
+          (odradek_log_producerstate_allowsduplicates > 0)
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} has dropped the state of active producers, so their retries can cause duplicates.
+          runbook_url: docs/operating/runbook-alerts.md#producers-are-filling-the-heap
+
       - alert: OdradekMinIsrLowered
         expr: |
           max by (cluster_id) (

@@ -130,6 +130,10 @@ public enum Exemption {
             "A batch whose base offset was damaged on a leader; the consumer fetches it again",
             "As in Kafka, a broker sends records without reading them, as damage.md states"),
 
+    PRODUCER_AGES_LOST(
+            "RecentRetryDetected",
+            "a retry after many newer producers, if a replica has just restarted with a full producer budget",
+            "It no longer knows which entries are idle, keeps the newest of each partition, and reports that duplicates are possible"),
     RETRIED_BATCH_OUTRUN(
             "SequencesGapless",
             "A sequence error for a retried batch after the producer has sent ten later ones",

@@ -58,6 +58,7 @@ final class AlertsCluster implements AutoCloseable {
     private static final String DISKS = "disks";
     private static final String DAMAGED = "damaged";
     private static final String FROZEN = "frozen";
+    private static final String LEAKED = "leaked";
     private static final String MIRRORED = "mirrored";
     private static final int DISK_COUNT = 3;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -229,6 +230,22 @@ final class AlertsCluster implements AutoCloseable {
 
     void deleteTopicOfFrozenFollower() {
         topics.delete(FROZEN);
+    }
+
+    void setOn(int id, String name, long value) {
+        clusterAdmin.set(
+                new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id)),
+                Map.of(name, Long.toString(value)));
+    }
+
+    /// Gives node 4 its first producer.
+    void addProducerEntry() throws Exception {
+        clusterAdmin.create(LEAKED, 1, List.of(List.of(4)), Map.of());
+        send(LEAKED, 0).get();
+    }
+
+    void deleteProducerEntry() {
+        topics.delete(LEAKED);
     }
 
     void setBalancer(String mode, String drain) throws Exception {

@@ -111,15 +111,35 @@ class AlertsIT {
         }
 
         /// Runs first, so that its alert expires during the other faults.
-        void crashLoop() {
+        void crashLoop() throws Exception {
             awaitScrapes();
             awaitNoAlerts();
+            leakedGroups();
+            leakedProducers();
             fullHeap();
             for (int i = 0; i < 4; i++) {
                 cluster.node(4).stop().start();
                 awaitScrapes();
             }
             awaitFiring("OdradekNodeRestarting", "node_id='4'");
+        }
+
+        private void leakedGroups() {
+            cluster.setOn(1, "odradek.coordinator.state.max.bytes", 1);
+            awaitFiring("OdradekCoordinatorStateFull", "node_id='1'");
+            awaitFiring("OdradekCoordinatorStateLarge", "node_id='1'");
+            cluster.setOn(1, "odradek.coordinator.state.max.bytes", 0);
+        }
+
+        /// The next restart ends the time in which duplicates are possible.
+        private void leakedProducers() throws Exception {
+            cluster.addProducerEntry();
+            cluster.setOn(4, "odradek.producer.state.max.bytes", 200);
+            awaitFiring("OdradekProducerStateLarge", "node_id='4'");
+            cluster.setOn(4, "odradek.producer.state.max.bytes", 1);
+            awaitFiring("OdradekProducerStateDropped", "node_id='4'");
+            cluster.setOn(4, "odradek.producer.state.max.bytes", -1);
+            cluster.deleteProducerEntry();
         }
 
         /// The old generation is smaller than the live data. The next restart ends that.

@@ -18,6 +18,14 @@ public record NodeProblem(
         LEADER_ISOLATED,
         /// Calls to remote storage fail.
         REMOTE_STORAGE_FAILING,
+        /// New groups and transactional IDs are rejected.
+        COORDINATOR_STATE_FULL,
+        /// Groups and transactional IDs are near their limit.
+        COORDINATOR_STATE_LARGE,
+        /// The state of producers that may still retry was dropped.
+        PRODUCER_STATE_DROPPED,
+        /// The state of producers is near its limit.
+        PRODUCER_STATE_LARGE,
         /// The registry's topic has lost records since the node started.
         SCHEMAS_LOST,
         /// The registry's topic is misconfigured, or has conflicting IDs.

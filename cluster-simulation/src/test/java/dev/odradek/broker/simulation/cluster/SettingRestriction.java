@@ -72,6 +72,9 @@ record SettingRestriction(
                     leaveOut(
                             "log\\.(local\\.)?retention\\.(?!check).*|log\\.remote\\.copy\\..*",
                             "TierPlan draws it for the topics whose checks expect deletions"),
+                    leaveOut(
+                            "odradek\\.(coordinator|producer)\\.state\\.max\\.bytes",
+                            "a small limit rejects the workloads' groups, and permits duplicates"),
                     leaveOut("log\\.flush\\.interval\\.messages", "the trait sets it")
                             .onlyWith(Trait.FLUSHES),
                     leaveOut(

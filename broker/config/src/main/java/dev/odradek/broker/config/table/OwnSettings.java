@@ -90,6 +90,28 @@ public final class OwnSettings {
                                     + " above which only users with Alter on the cluster can add any, and topics are not"
                                     + " created automatically. With 0, the limit is a quarter of this node's heap.");
 
+    public static final Setting<Long> COORDINATOR_STATE_MAX_BYTES =
+            TABLE.longOf("odradek.coordinator.state.max.bytes", 0)
+                    .atLeast(-1)
+                    .in(Unit.BYTES)
+                    .clusterWide()
+                    .internal()
+                    .doc(
+                            "The estimated heap of groups, offsets and transactional IDs above which"
+                                    + " a broker rejects new groups and IDs with a retriable error. With"
+                                    + " 0, the limit is a quarter of the heap; -1 disables it.");
+
+    public static final Setting<Long> PRODUCER_STATE_MAX_BYTES =
+            TABLE.longOf("odradek.producer.state.max.bytes", -1)
+                    .atLeast(-1)
+                    .in(Unit.BYTES)
+                    .clusterWide()
+                    .internal()
+                    .doc(
+                            "The estimated heap for the state of idempotent and transactional"
+                                    + " producers. Near it, a broker expires idle producers early and delays"
+                                    + " new ones. With 0, the limit is a quarter of the heap; -1 disables it.");
+
     public static final Setting<Integer> OPEN_FILES_MAX =
             TABLE.intOf("odradek.open.files.max", 0)
                     .atLeast(0)

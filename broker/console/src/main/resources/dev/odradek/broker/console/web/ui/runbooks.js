@@ -3,6 +3,8 @@ import { routeUrl } from './route.js'
 
 /** The section of the manual for each problem. The build checks that they exist. */
 const RUNBOOKS = {
+  COORDINATOR_STATE_FULL: 'operating/runbook-alerts.md#groups-are-filling-the-heap',
+  COORDINATOR_STATE_LARGE: 'operating/runbook-alerts.md#groups-are-filling-the-heap',
   DISK_FULL: 'operating/runbook-disks.md#free-space-on-a-full-disk',
   DISK_OFFLINE: 'operating/runbook-disks.md#replace-a-failed-disk',
   DISK_STALLED: 'operating/runbook-disks.md#handle-a-stalled-disk',
@@ -18,6 +20,8 @@ const RUNBOOKS = {
   NODE_DOWN: 'operating/runbook-alerts.md#a-node-is-down',
   OUT_OF_SYNC: 'operating/runbook-alerts.md#replicas-are-out-of-sync',
   PARTITION_OFFLINE: 'operating/runbook-recovery.md#recover-a-partition-without-a-leader',
+  PRODUCER_STATE_DROPPED: 'operating/runbook-alerts.md#producers-are-filling-the-heap',
+  PRODUCER_STATE_LARGE: 'operating/runbook-alerts.md#producers-are-filling-the-heap',
   RECORDS_DAMAGED: 'operating/runbook-disks.md#replace-a-damaged-replica',
   REMOTE_RECORDS_DAMAGED: 'operating/troubleshooting.md#tiered-storage',
   REMOTE_RECORDS_MISSING: 'operating/tiered-storage.md#when-the-metadata-is-missing',
