@@ -3,13 +3,13 @@ package dev.odradek.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Shape;
-import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.traffic.ClusterAdmin;
 import dev.odradek.compat.traffic.Topics;
 import java.time.Duration;

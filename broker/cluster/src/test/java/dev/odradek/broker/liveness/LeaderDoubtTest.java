@@ -1,5 +1,8 @@
 package dev.odradek.broker.liveness;
 
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.base.time.PauseDetector;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -8,9 +11,6 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class LeaderDoubtTest {
     private static final List<Integer> ISR = List.of(1, 2, 3);

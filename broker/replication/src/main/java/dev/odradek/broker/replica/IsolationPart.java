@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica;
 
+import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.net.Peers;
 import dev.odradek.base.time.PauseDetector;
 import dev.odradek.broker.config.table.OwnSettings;
@@ -14,7 +15,6 @@ import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.raft.driver.MetadataQuorum;
-import dev.odradek.base.measure.Metrics;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
