@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.log.producer.ProducerEntry;
+import dev.odradek.wire.CopyWrite;
 
 /// The state of a producer, as reported by DescribeProducers.
 ///
@@ -14,6 +15,12 @@ public record ActiveProducer(
         long lastTimestampMs,
         int coordinatorEpoch,
         long transactionFirstOffset) {
+    /// The ID of a placeholder for the transactional producers that a log has expired early. Its
+    /// timestamp is that of their last marker, so it expires when the last of them would have. It
+    /// tells a search for markers that the log's other entries are incomplete. No cluster issues
+    /// this ID, and no batch has it.
+    public static final long PLACEHOLDER_ID = CopyWrite.PRODUCER_ID_MIN - 1;
+
     public static ActiveProducer of(ProducerEntry entry) {
         return new ActiveProducer(
                 entry.producerId(),

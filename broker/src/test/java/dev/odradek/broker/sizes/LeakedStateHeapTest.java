@@ -166,7 +166,6 @@ class LeakedStateHeapTest {
         // The timer of an initial delay counts as a member, but only for a few seconds.
         RunningNode settings =
                 site.node()
-                        .with("odradek.producer.state.max.bytes", "0")
                         .with("broker.session.timeout.ms", "9000")
                         .with("group.streams.initial.rebalance.delay.ms", "0");
         var node = SizedProcess.withHeap(site, settings, HEAP_MB);

@@ -1,5 +1,6 @@
 package dev.odradek.log.producer;
 
+import dev.odradek.log.ActiveProducer;
 import dev.odradek.wire.CopyWrite;
 
 /// The kinds of producer entries, in the order in which the [ProducerBudget] gives them up.
@@ -16,12 +17,12 @@ public enum EntryKind {
     JUST_IDLE,
     RECENT,
     RECENT_TRANSACTIONAL,
-    /// Has an open transaction, and is never dropped.
-    OPEN;
+    /// Has an open transaction, or is the [ActiveProducer#PLACEHOLDER_ID]. Never dropped.
+    PINNED;
 
     static EntryKind of(ProducerEntry entry, AppendAges.Cutoffs cutoffs) {
-        if (entry.hasOpenTransaction()) {
-            return OPEN;
+        if (entry.hasOpenTransaction() || entry.producerId() == ActiveProducer.PLACEHOLDER_ID) {
+            return PINNED;
         }
         if (entry.producerId() >= CopyWrite.PRODUCER_ID_MIN) {
             return COPIED;
@@ -34,6 +35,10 @@ public enum EntryKind {
             return RECENT_TRANSACTIONAL;
         }
         return entry.appendOffset() < cutoffs.recentFrom() ? JUST_IDLE : RECENT;
+    }
+
+    boolean isTransactional() {
+        return this == IDLE_TRANSACTIONAL || this == RECENT_TRANSACTIONAL;
     }
 
     boolean isRecent() {

@@ -1,5 +1,6 @@
 package dev.odradek.log.producer;
 
+import dev.odradek.log.ActiveProducer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -15,7 +16,7 @@ final class ProducerTable {
     private static final int SMALL_DIVISOR = 32;
 
     /// The entries that remain after an early expiry.
-    record Remainder(EntryKind droppedKind, Map<Long, ProducerEntry> entries) {}
+    record Remainder(EntryKind droppedKind, int droppedCount, Map<Long, ProducerEntry> entries) {}
 
     private final ProducerBudget budget;
     private Map<Long, ProducerEntry> entries = Map.of();
@@ -125,7 +126,7 @@ final class ProducerTable {
         Predicate<ProducerEntry> isOfKind = entry -> EntryKind.of(entry, cutoffs) == kind;
         long kindBytes = bytesByKind(cutoffs)[kind.ordinal()];
         if (kindBytes <= keptBytes) {
-            return new Remainder(kind, entries);
+            return new Remainder(kind, 0, entries);
         }
         long[] offsets =
                 values().stream().filter(isOfKind).mapToLong(ProducerEntry::appendOffset).toArray();
@@ -133,18 +134,32 @@ final class ProducerTable {
         int count = offsets.length - (int) ((double) keptBytes / kindBytes * offsets.length);
         long lastOffset = offsets[count - 1];
         Map<Long, ProducerEntry> kept = HashMap.newHashMap(entries.size() - count);
-        entries.forEach((producerId, entry) -> {
+        long droppedUntilMs = -1;
+        for (ProducerEntry entry : entries.values()) {
             if (entry.appendOffset() > lastOffset || !isOfKind.test(entry)) {
-                kept.put(producerId, entry);
+                kept.put(entry.producerId(), entry);
+            } else {
+                droppedUntilMs = Math.max(droppedUntilMs, entry.lastTimestampMs());
             }
-        });
-        return new Remainder(kind, kept);
+        }
+        int droppedCount = entries.size() - kept.size();
+        if (kind.isTransactional()) {
+            addPlaceholder(kept, droppedUntilMs);
+        }
+        return new Remainder(kind, droppedCount, kept);
+    }
+
+    private static void addPlaceholder(Map<Long, ProducerEntry> kept, long timestampMs) {
+        long id = ActiveProducer.PLACEHOLDER_ID;
+        kept.merge(
+                id,
+                new ProducerEntry(id, (short) 0, -1, timestampMs, -1),
+                (earlier, added) -> earlier.lastTimestampMs() > timestampMs ? earlier : added);
     }
 
     void retain(Remainder remainder) {
-        int count = entries.size() - remainder.entries().size();
-        if (count > 0) {
-            budget.onDropped(remainder.droppedKind(), count);
+        if (remainder.droppedCount() > 0) {
+            budget.onDropped(remainder.droppedKind(), remainder.droppedCount());
             replace(remainder.entries());
         }
     }
@@ -167,6 +182,6 @@ final class ProducerTable {
                 excessBytes -= droppedBytes;
             }
         }
-        unshrinkableBytes = 2 * bytes[EntryKind.OPEN.ordinal()];
+        unshrinkableBytes = 2 * bytes[EntryKind.PINNED.ordinal()];
     }
 }

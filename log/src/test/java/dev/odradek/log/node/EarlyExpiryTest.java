@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.ActiveProducer;
 import dev.odradek.log.Batches;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.producer.AppendOrigin;
@@ -204,6 +205,31 @@ final class EarlyExpiryTest {
     }
 
     @Test
+    void leavesAPlaceholderWithTheLastMarkerOfExpiredTransactionalProducers() {
+        start(LIMIT);
+        PartitionLog plain = follower(1);
+        add(plain, 0, 300);
+        PartitionLog log = follower(0);
+        for (long id = 1; id <= 700; id++) {
+            log.appendAsFollower(next(log).producer(id, 0, -1).at(1_000 + id).marker(true, 0));
+        }
+        node.tasks.runForMs(IDLE_MS);
+        long lastExpired =
+                LongStream.rangeClosed(1, 700)
+                        .filter(id -> !log.hasProducer(id))
+                        .max()
+                        .orElseThrow();
+        assertThat(plain.producerCount()).isZero();
+
+        node.stop();
+        start(LIMIT);
+
+        assertThat(node.log(0).activeProducer(ActiveProducer.PLACEHOLDER_ID))
+                .extracting(ActiveProducer::lastTimestampMs)
+                .isEqualTo(1_000 + lastExpired);
+    }
+
+    @Test
     void dropsCopiedProducersFirstAndAtAnyAge() {
         start(LIMIT);
         PartitionLog own = follower(0);
@@ -302,6 +328,8 @@ final class EarlyExpiryTest {
         PartitionLog log = follower(0);
         log.appendAsFollower(next(log).producer(0, 0, 0).transactional().of("a"));
         add(log, 1, 3_000);
+        commit(log, 10_000, 3_000);
+        assertHas(log, ActiveProducer.PLACEHOLDER_ID, 1);
         node.stop();
         Path file = Files.write(directory.resolve("snapshot"), node.mount().read(snapshotOf(log)));
 

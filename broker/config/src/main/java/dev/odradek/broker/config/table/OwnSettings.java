@@ -102,7 +102,7 @@ public final class OwnSettings {
                                     + " 0, the limit is a quarter of the heap; -1 disables it.");
 
     public static final Setting<Long> PRODUCER_STATE_MAX_BYTES =
-            TABLE.longOf("odradek.producer.state.max.bytes", -1)
+            TABLE.longOf("odradek.producer.state.max.bytes", 0)
                     .atLeast(-1)
                     .in(Unit.BYTES)
                     .clusterWide()

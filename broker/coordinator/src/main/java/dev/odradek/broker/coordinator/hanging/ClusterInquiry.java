@@ -74,6 +74,14 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
         Map<TopicPartition, ActiveProducer> of(long producerId) {
             return byProducer.getOrDefault(producerId, Map.of());
         }
+
+        /// Returns the timestamp of the last marker whose producer any partition has expired early,
+        /// or -1.
+        long expiredEarlyUntilMs() {
+            return of(ActiveProducer.PLACEHOLDER_ID).values().stream()
+                    .mapToLong(ActiveProducer::lastTimestampMs)
+                    .reduce(-1, Math::max);
+        }
     }
 
     CompletableFuture<Coordinators> coordinatorsOf(Set<Long> producerIds) {
@@ -137,6 +145,7 @@ record ClusterInquiry(BrokerClient client, TaskQueue queue, ToIntFunction<String
             return CompletableFuture.completedFuture(states);
         }
         producerIds.forEach(id -> states.byProducer.put(id, new TreeMap<>()));
+        states.byProducer.put(ActiveProducer.PLACEHOLDER_ID, new TreeMap<>());
         var requests = new ArrayList<Map.Entry<Integer, List<TopicPartition>>>();
         byLeader(client.image().get().topics().byId().values())
                 .forEach((leader, partitions) ->

@@ -64,6 +64,11 @@ final class ProducerEvidence {
         boolean precedesStart =
                 TransactionHolds.isInherited(open.partition(), producer)
                         && producer.lastTimestampMs() < startMs;
+        long expiredEarlyUntilMs =
+                open.partition().log().activeProducer(ActiveProducer.PLACEHOLDER_ID)
+                                instanceof ActiveProducer placeholder
+                        ? placeholder.lastTimestampMs()
+                        : -1;
         LogTail<ProducerTrace> tail =
                 tailOf(id, producer.coordinatorEpoch() < 0 ? 0 : producer.transactionFirstOffset());
         return tail.readUntil(traces -> !traces.isEmpty() || tail.bytesRead() > PREVIOUS_BYTES_MAX)
@@ -81,7 +86,7 @@ final class ProducerEvidence {
                             producer,
                             previous,
                             isUnknown || tail.isCompacted(),
-                            limits.nowMs() - limits.expirationMs(),
+                            limits.expiredUntilMs(expiredEarlyUntilMs),
                             precedesStart && (last == null || last.timestampMs() < startMs)
                                     ? startMs
                                     : Long.MAX_VALUE);

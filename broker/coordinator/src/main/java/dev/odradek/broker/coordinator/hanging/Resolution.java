@@ -49,7 +49,17 @@ final class Resolution {
     /// @param startMs the wall-clock time at which this broker has started
     /// @param nowMs the wall-clock time at which the check begins
     record Limits(
-            long timeoutMsMax, boolean mayBeHidden, long expirationMs, long startMs, long nowMs) {}
+            long timeoutMsMax, boolean mayBeHidden, long expirationMs, long startMs, long nowMs) {
+        /// Returns the time up to which a partition may have forgotten the producer of a marker.
+        ///
+        /// @param earlyUntilMs the timestamp of its [ActiveProducer#PLACEHOLDER_ID], or -1
+        long expiredUntilMs(long earlyUntilMs) {
+            long expiredMs = nowMs - expirationMs;
+            return earlyUntilMs < 0
+                    ? expiredMs
+                    : Math.max(expiredMs, earlyUntilMs + HangingRules.SKEW_MS);
+        }
+    }
 
     /// The open transactions that one attempt at resolution could not end.
     ///
@@ -168,7 +178,7 @@ final class Resolution {
                 .markersOf(open, each.rules, own, limits.nowMs())
                 .thenCompose(found -> {
                     found.failures.putAll(states.failures());
-                    Verdict verdict = judge(each, found);
+                    Verdict verdict = judge(each, found, states.expiredEarlyUntilMs());
                     if (verdict instanceof Verdict.Forgotten && !each.rules.isFenced()) {
                         return fence(open, Objects.requireNonNull(viewOf(open)));
                     }
@@ -181,7 +191,8 @@ final class Resolution {
                 });
     }
 
-    private Verdict judge(Undecided each, ProducerEvidence.Markers found) {
+    private Verdict judge(
+            Undecided each, ProducerEvidence.Markers found, long expiredEarlyUntilMs) {
         CoordinatorView view = viewOf(each.open);
         Set<TopicPartition> listed = view == null ? Set.of() : view.partitions();
         if (each.rules.byMarkers(found.endings, listed) instanceof Verdict verdict) {
@@ -191,7 +202,8 @@ final class Resolution {
             return new Verdict.Unknown("no coordinator lists its producer");
         }
         boolean mayHaveExpired =
-                each.rules.openUntilMs(limits.nowMs()) <= limits.nowMs() - limits.expirationMs();
+                each.rules.openUntilMs(limits.nowMs())
+                        <= limits.expiredUntilMs(expiredEarlyUntilMs);
         Verdict verdict =
                 each.rules.withoutMarker(
                         found.endings, found.mayBeDeleted || mayHaveExpired, limits.nowMs());

@@ -78,8 +78,8 @@ class ClusterInquiryTest {
 
         var states = cluster.await(inquiry.statesOf(Set.of(PRODUCER)));
 
-        assertThat(states.byProducer())
-                .isEqualTo(Map.of(PRODUCER, Map.of(orders.id(), orders.producer())));
+        assertThat(states.of(PRODUCER)).isEqualTo(Map.of(orders.id(), orders.producer()));
+        assertThat(states.of(8)).isEmpty();
         assertThat(states.failures()).containsOnlyKeys(moved.id(), offline.id());
         assertThat(states.failures().values())
                 .extracting(RequestFailedException::error)

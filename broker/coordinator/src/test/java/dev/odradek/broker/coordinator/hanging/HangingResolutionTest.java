@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.coordinator.TransactionGate.Admission;
 import dev.odradek.groups.transaction.TransactionState;
 import dev.odradek.log.LogConfig;
+import dev.odradek.log.producer.EntryKind;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.DescribeProducersRequest;
@@ -235,6 +236,19 @@ class HangingResolutionTest {
         forgetAndFence();
 
         runFirstCheck("producer.id.expiration.ms=" + expirationMs);
+
+        assertThat(orders.contents()).isEqualTo(contents);
+    }
+
+    /// A marker from well before the transaction's records cannot be its own.
+    @ParameterizedTest
+    @CsvSource({"0, data5", "-5000, data5 abort5"})
+    void doesNotAbortIfAPartitionHasExpiredALaterMarkerEarly(long laterMs, String contents) {
+        forgetAndFence();
+        other.write("data5 commit6", WRITTEN_MS + laterMs);
+        other.partition.log().maintenance().expireProducersEarly(EntryKind.RECENT_TRANSACTIONAL, 0);
+
+        runFirstCheck();
 
         assertThat(orders.contents()).isEqualTo(contents);
     }
