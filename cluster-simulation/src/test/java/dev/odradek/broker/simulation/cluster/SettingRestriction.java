@@ -38,7 +38,7 @@ record SettingRestriction(
                     leaveOut(
                             "(socket|connections?|sasl|ssl|security|delegation|telemetry|kafka)\\..*"
                                     + "|max\\.connection.*|queued\\..*|num\\.network\\.threads"
-                                    + "|odradek\\.(http|audit|slow|lag|metadata)\\..*",
+                                    + "|odradek\\.(http|audit|slow\\.request|lag|metadata)\\..*",
                             "sockets, security and metrics are not simulated"),
                     leaveOut(
                             "group\\.(\\w+\\.)?(min|max)\\.(?!size|share).*",
