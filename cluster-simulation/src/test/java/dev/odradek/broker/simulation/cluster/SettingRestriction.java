@@ -134,6 +134,10 @@ record SettingRestriction(
                             ".*(timeout|lag\\.time\\.max)\\.ms",
                             500,
                             "a round trip with a flush must fit"),
+                    restrict(
+                            "odradek\\.slow\\.follower\\.ms",
+                            ms -> ms <= 0 || ms >= 50,
+                            "a follower whose flushes take longer would stay held out"),
                     atLeast(
                             "initial\\.broker\\.registration\\.timeout\\.ms",
                             30_000,
