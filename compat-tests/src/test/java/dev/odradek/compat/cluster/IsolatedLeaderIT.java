@@ -12,7 +12,6 @@ import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.link.Links;
 import dev.odradek.compat.traffic.ClusterAdmin;
-import dev.odradek.compat.traffic.Topics;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,13 +31,16 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A leader loses its links to the other two nodes, while Java clients with default settings reach
-/// all three. It is also the coordinator of the consumer's group.
+/// all three. It is also the coordinator of the consumer's group. The other nodes run Odradek or
+/// Kafka, and one of them is the active controller.
 @Tag("long")
 class IsolatedLeaderIT {
     private static final String TOPIC = "isolated";
+    private static final int LEADER = 3;
     private static final String GAUGE = "odradek_server_replication_partitionsindoubt ";
 
     /// The clients' first timeout. Without the broker's help, none of them leaves before it.
@@ -51,25 +53,29 @@ class IsolatedLeaderIT {
     private final Set<String> consumed = new HashSet<>();
     private int sent;
 
-    @Test
-    void clientsMoveToTheSuccessor() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"ODRADEK", "KAFKA"})
+    void clientsMoveToTheSuccessor(Node.Kind others) throws Exception {
         try (var links = new Links();
                 var cluster =
                         Cluster.create(
                                 "isolated", Shape.combined(3), this::settings, links::proxyTo)) {
             links.join(cluster);
-            cluster.of(Node.Kind.ODRADEK).format().start();
+            cluster.of(others, others, Node.Kind.ODRADEK).format();
+            // The first two nodes elect a controller before the leader starts.
+            List<Member> first = List.of(cluster.member(1), cluster.member(2));
+            first.forEach(Member::launch);
+            first.forEach(member -> member.node().awaitStarted());
+            Member leader = cluster.member(LEADER).start();
             var clients = Clients.of(cluster.bootstrap());
-            Member leader = cluster.member(createTopicOnCoordinator(cluster));
-            boolean isController =
-                    new Topics(cluster.bootstrap()).activeController() == leader.id();
+            String group = createTopicAndGroup(cluster);
             try (var lossy =
                             clients.with("acks", "1")
                                     .with("enable.idempotence", false)
                                     .textProducer();
                     var safe = clients.textProducer();
                     var consumer =
-                            clients.with("group.id", TOPIC)
+                            clients.with("group.id", group)
                                     .with("auto.offset.reset", "earliest")
                                     .textConsumer()) {
                 consumer.subscribe(List.of(TOPIC));
@@ -95,10 +101,7 @@ class IsolatedLeaderIT {
                 assertThat(Duration.ofNanos(pauseNanos)).isLessThan(REQUEST_TIMEOUT);
                 assertThat(IntStream.range(0, next).mapToObj(i -> "all-" + i))
                         .allMatch(consumed::contains);
-                new Figures(
-                                "an isolated leader"
-                                        + (isController ? " and active controller" : ""),
-                                "ms")
+                new Figures("an isolated leader beside " + others, "ms")
                         .row("until the consumer has new records", pauseNanos / 1e6)
                         .row(
                                 "until the last lost acknowledgement",
@@ -107,7 +110,7 @@ class IsolatedLeaderIT {
             }
             links.heal();
             Await.until("readiness", () -> get(leader, "/health/ready").statusCode() == 200);
-            assertThat(cluster.printed())
+            assertThat(leader.node().process().out())
                     .contains("It may have been replaced")
                     .contains("because it reaches a controller again");
         }
@@ -117,19 +120,24 @@ class IsolatedLeaderIT {
         return Map.of("odradek.http.port", httpPorts.get(id - 1).toString());
     }
 
-    /// Returns the ID of the leader.
-    private static int createTopicOnCoordinator(Cluster cluster) throws Exception {
+    /// Returns a group whose coordinator is the topic's leader.
+    private static String createTopicAndGroup(Cluster cluster) throws Exception {
         try (var admin = Clients.of(cluster.bootstrap()).admin();
                 var topics = new ClusterAdmin(cluster.bootstrap())) {
-            topics.create("other", 1, List.of(List.of(1, 2, 3)));
-            var offsets = Map.of(new TopicPartition("other", 0), new OffsetAndMetadata(0));
-            Await.until(
-                    "the group",
-                    () -> admin.alterConsumerGroupOffsets(TOPIC, offsets).all().get() == null);
-            var groups = admin.describeConsumerGroups(List.of(TOPIC)).all().get();
-            int id = groups.values().iterator().next().coordinator().id();
-            topics.create(TOPIC, 1, List.of(List.of(id, id % 3 + 1, (id + 1) % 3 + 1)));
-            return id;
+            topics.create(TOPIC, 1, List.of(List.of(LEADER, 1, 2)));
+            var offsets = Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0));
+            // These names cover all four partitions of `__consumer_offsets`.
+            List<String> groups = List.of("a", "b", "c", "d");
+            for (String group : groups) {
+                Await.until(
+                        "the group " + group,
+                        () -> admin.alterConsumerGroupOffsets(group, offsets).all().get() == null);
+            }
+            return admin.describeConsumerGroups(groups).all().get().values().stream()
+                    .filter(group -> group.coordinator().id() == LEADER)
+                    .findFirst()
+                    .orElseThrow()
+                    .groupId();
         }
     }
 
