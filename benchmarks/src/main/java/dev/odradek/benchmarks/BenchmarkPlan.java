@@ -93,6 +93,7 @@ final class BenchmarkPlan {
         return Stream.of(
                         ClusterPlan.stages(),
                         DelayPlan.stages(),
+                        FaultPlan.stages(),
                         specialStages(),
                         MirrorPlan.stages(),
                         RegistryPlan.stages())
@@ -309,6 +310,7 @@ final class BenchmarkPlan {
         return Stream.of(
                         ClusterPlan.goals(),
                         DelayPlan.goals(),
+                        FaultPlan.goals(),
                         speedGoals(),
                         diskGoals(),
                         tieringGoals(),

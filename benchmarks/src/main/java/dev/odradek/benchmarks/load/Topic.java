@@ -16,7 +16,7 @@ public record Topic(String name, Uuid id, List<Integer> ports) {
     }
 
     /// Returns the port of the partition's leader.
-    int port(int partition) {
+    public int port(int partition) {
         return ports.get(partition);
     }
 

@@ -189,8 +189,8 @@ public record Peer(
 
     /// Sets a fixed heap size and additional JVM flags for a node, as `KAFKA_HEAP_OPTS` and
     /// `KAFKA_OPTS` do. The peer's scripts still choose the garbage collector.
-    public void configureJvm(Node node, int heapGib, List<String> flags) {
-        List<String> heap = List.of("-Xms" + heapGib + "g", "-Xmx" + heapGib + "g");
+    public void configureJvm(Node node, int heapMib, List<String> flags) {
+        List<String> heap = List.of("-Xms" + heapMib + "m", "-Xmx" + heapMib + "m");
         // The last occurrence of a flag takes effect.
         node.kafkaJvm(Stream.of(jvm, heap, flags).flatMap(List::stream).toList())
                 .odradekHome(home)

@@ -20,6 +20,7 @@ public enum FigureUnit {
     FACTOR("times", false),
     DISK_MB_PER_SECOND("MB/s", false),
     DISK_WRITES_PER_SECOND("writes/s", false),
+    ENTRIES("entries", true),
     MB_PER_SECOND("MB/s", true),
     REQUESTS_PER_SECOND("requests/s", true),
     RECORDS_PER_SECOND("records/s", true),

@@ -1,25 +1,16 @@
 package dev.odradek.benchmarks.work;
 
 import dev.odradek.benchmarks.load.BlockingClient;
+import dev.odradek.benchmarks.load.StateRequests;
 import dev.odradek.benchmarks.load.Topic;
 import dev.odradek.benchmarks.measure.LiveHeap;
 import dev.odradek.benchmarks.result.FigureUnit;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.codec.BufferedRecords;
-import dev.odradek.wire.compress.Codec;
-import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.InitProducerIdRequest;
-import dev.odradek.wire.message.ProduceRequest;
-import dev.odradek.wire.message.ProduceRequest.PartitionProduceData;
-import dev.odradek.wire.message.ProduceRequest.TopicProduceData;
-import dev.odradek.wire.record.RecordBatchBuilder;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 
 /// Measures the broker's heap usage per idle producer.
@@ -38,8 +29,6 @@ public record IdleProducers(String name, int producers) implements Workload {
                     ErrorCode.COORDINATOR_NOT_AVAILABLE.code(),
                     ErrorCode.NOT_COORDINATOR.code(),
                     ErrorCode.CONCURRENT_TRANSACTIONS.code());
-
-    private static final int PRODUCE_TIMEOUT_MS = 30_000;
 
     @Override
     public void run(MeasuredBroker broker) throws MeasurementRejectedException {
@@ -99,7 +88,7 @@ public record IdleProducers(String name, int producers) implements Workload {
             throws IOException, MeasurementRejectedException {
         for (long producerId = from; producerId < from + count; producerId++) {
             short error =
-                    client.call(Apis.PRODUCE, oneRecord(topic, producerId))
+                    client.call(Apis.PRODUCE, StateRequests.produce(topic, producerId, 0))
                             .responses()
                             .getFirst()
                             .partitionResponses()
@@ -109,23 +98,5 @@ public record IdleProducers(String name, int producers) implements Workload {
                 throw new MeasurementRejectedException("Produce: error code " + error);
             }
         }
-    }
-
-    private static ProduceRequest oneRecord(Topic topic, long producerId) {
-        ByteBuf batch = Unpooled.buffer();
-        try (var builder = new RecordBatchBuilder(batch, Codec.of(Compression.NONE))) {
-            builder.producer(producerId, (short) 0, 0)
-                    .append(System.currentTimeMillis(), null, new byte[1]);
-            builder.finish();
-        }
-        var data = new PartitionProduceData().index(0).records(new BufferedRecords(batch));
-        return new ProduceRequest()
-                .acks(Producers.ALL)
-                .timeoutMs(PRODUCE_TIMEOUT_MS)
-                .topicData(
-                        List.of(
-                                new TopicProduceData()
-                                        .topicId(topic.id())
-                                        .partitionData(List.of(data))));
     }
 }

@@ -62,7 +62,7 @@ public record LargeState(
                 String part = part(name, heapGib);
                 progress.stepStarted(part);
                 try (Node node = state.node("bench-" + peer.key())) {
-                    peer.configureJvm(node, heapGib, List.of(GcLog.FLAG));
+                    peer.configureJvm(node, heapGib * 1024, List.of(GcLog.FLAG));
                     double startSeconds = start(peer, node, state);
                     try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
                         broker.recordFigure(

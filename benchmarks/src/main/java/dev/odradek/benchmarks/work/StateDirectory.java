@@ -71,7 +71,7 @@ record StateDirectory(int partitions, int segments, int offsets) {
         Folders.deleteTree(home());
         Peer writer = Peer.odradek();
         try (Node node = node("bench-" + writer.key())) {
-            writer.configureJvm(node, BUILD_HEAP_GIB, List.of());
+            writer.configureJvm(node, BUILD_HEAP_GIB * 1024, List.of());
             node.format(writer.kind(), List.of()).start(writer.kind());
             try (var broker = new MeasuredBroker(writer, 0, Pace.full(), new Findings(), node);
                     var client = new WideClient(node.port())) {

@@ -72,6 +72,16 @@ public final class Links implements AutoCloseable {
         }
     }
 
+    /// Delays the traffic between one node and the others, in each direction.
+    public void delay(Member member, Duration delay) {
+        for (Member other : members()) {
+            if (other != member) {
+                link(member.id(), other.id()).delay(delay);
+                link(other.id(), member.id()).delay(delay);
+            }
+        }
+    }
+
     /// Removes all cuts and delays, and delivers the bytes that were held back.
     public void heal() {
         links.values().forEach(Link::heal);
