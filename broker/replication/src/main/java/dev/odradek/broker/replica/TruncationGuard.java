@@ -174,6 +174,9 @@ final class TruncationGuard {
         }
     }
 
+    /// A damaged batch counts as different, because it must be fetched again anyway.
+    ///
+    /// @throws LogFailureException if the disk has failed the read, which proves nothing
     private static boolean contains(PartitionLog followed, BatchId batch) {
         try {
             if (!(followed.read(batch.nextOffset() - 1, 1, ReadBound.LOG_END, true)
@@ -187,6 +190,16 @@ final class TruncationGuard {
                 slice.release();
             }
         } catch (IOException | LogFailureException e) {
+            LogFailureException failure =
+                    e instanceof LogFailureException known
+                            ? known
+                            : new LogFailureException(
+                                    followed.directory(),
+                                    "comparison with the leader: " + e.getMessage(),
+                                    e);
+            if (!failure.isDamage()) {
+                throw failure;
+            }
             log.warn(
                     "Failed to compare offset {} of {} with its leader, assuming that they differ: {}",
                     batch.nextOffset() - 1,

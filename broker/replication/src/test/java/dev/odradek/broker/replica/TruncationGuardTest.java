@@ -21,9 +21,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests broker 1 when its successor, broker 2, lacks its last record.
 class TruncationGuardTest {
@@ -182,6 +184,21 @@ class TruncationGuardTest {
 
         assertThat(agreed).isOne();
         assertThat(alerts()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void readErrorIsNoEvidenceOfADivergence(int failedRead) {
+        var guard = new TruncationGuard(cluster.replica(1, 0), 2);
+        int crc = new RecordBatchView().wrap(TestLogs.batch("a"), 0).crc();
+        var sample = new TruncationGuard.BatchId(0, 1, 0, crc);
+        var reads = new AtomicInteger();
+        cluster.node(1)
+                .disk
+                .fail(DiskCall.READ, _ -> reads.incrementAndGet() == failedRead, 1, DiskError.INPUT_OUTPUT);
+
+        assertThatThrownBy(() -> guard.agreedUntil(new EpochEndOffset(0, 0), 0, sample, false))
+                .isInstanceOf(LogFailureException.class);
     }
 
     private void failOver(LeaderRecoveryState state) {
