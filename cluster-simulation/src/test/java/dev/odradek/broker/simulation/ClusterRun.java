@@ -19,6 +19,7 @@ import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterSetup;
 import dev.odradek.broker.simulation.workload.recovery.RecoveryWorkload;
 import dev.odradek.broker.simulation.workload.slow.HoldChecks;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.ViolationException;
 import io.netty.util.concurrent.FastThreadLocal;
@@ -142,14 +143,21 @@ public final class ClusterRun {
         }
     }
 
-    /// A move between directories pauses the cleaning of its log, and closes it for the swap.
     private void awaitSwaps() {
         cluster.timeline.runUntil(
                 () ->
                         cluster.state.nodes().stream()
                                 .flatMap(node -> node.partitions().stream())
-                                .noneMatch(each -> each.log().maintenance().isCleaningPaused()),
+                                .noneMatch(each -> isSwapping(each.log())),
                 SWAP_MS_MAX);
+    }
+
+    /// A move between directories pauses the cleaning of its log, and closes it for the swap. A
+    /// repaired segment can show that the transaction index of a later one must be replaced too.
+    private static boolean isSwapping(PartitionLog log) {
+        return log.maintenance().isCleaningPaused()
+                || (log.repair().unavailable().isEmpty()
+                        && log.repair().committedReadsEnd() < Long.MAX_VALUE);
     }
 
     private void runWithFaults() {

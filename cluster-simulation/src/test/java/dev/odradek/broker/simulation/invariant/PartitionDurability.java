@@ -342,8 +342,21 @@ public final class PartitionDurability {
         return partition == null
                 ? List.of()
                 : partition.replicas().stream()
-                        .filter(id -> id != leaderId && !Replicas.isOnline(image, partition, id))
+                        .filter(id ->
+                                id != leaderId
+                                        && (!Replicas.isOnline(image, partition, id)
+                                                || isMovingFromFailedDirectory(id)))
                         .toList();
+    }
+
+    /// The metadata shows the new directory of a moving log before the log has arrived there.
+    private boolean isMovingFromFailedDirectory(int brokerId) {
+        return nodes.apply(brokerId) instanceof ClusterNode node
+                && node.isOpen()
+                && node.partitions().stream().noneMatch(each -> each.topicPartition().equals(name))
+                && image.broker(brokerId) instanceof BrokerRegistration broker
+                && node.logDirs().stream()
+                        .anyMatch(each -> !broker.hasOnlineDirectory(node.directoryId(each)));
     }
 
     /// See [Durability#isRedundant].
