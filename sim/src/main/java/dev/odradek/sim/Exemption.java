@@ -323,6 +323,11 @@ public enum Exemption {
             "A replica outside the ISR and ELR has no epoch for its remote records, and no local record",
             "It crashed while it started from remote storage, and will start again"),
 
+    FILE_CUT_AFTER_SEND(
+            "CommittedRecordsReadable",
+            "A batch with a wrong CRC from a broker whose process has ended since the read began; the consumer fetches it again",
+            "The kernel still sends the pages of a killed process, and cutting their file zeroes them. A client detects that"),
+
     MARKER_TRUNCATED_DURING_READ(
             "AbortedRecordsUnread",
             "Records of an open transaction, from a replica that has restarted or truncated since",

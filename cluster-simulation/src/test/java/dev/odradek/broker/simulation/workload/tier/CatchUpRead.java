@@ -252,6 +252,10 @@ public final class CatchUpRead {
         var scanner = new BatchScanner().over(records);
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
+            if (Exemption.FILE_CUT_AFTER_SEND.appliesIf(
+                    cursor.process.hasEnded() && !batch.isCrcValid())) {
+                return;
+            }
             if (cursor.replica.partition().isPredictable()) {
                 check(cursor, batch, filter.isVisible(batch));
             }
