@@ -121,6 +121,7 @@ final class LogFlush {
 
     // Atomic, because a failed fsync is recorded at once, without waiting for the log's lock.
     private final AtomicReference<Status> status = new AtomicReference<>(Status.OPEN);
+    private volatile @Nullable IOException syncError;
     private volatile Origin origin = new Origin.Created();
     private volatile Directory directory;
 
@@ -411,7 +412,7 @@ final class LogFlush {
         try {
             Round round = begin(upTo);
             if (status.get() == Status.SYNC_FAILED) {
-                throw new IOException("an earlier flush of this log failed");
+                throw new IOException("an earlier flush of this log failed", syncError);
             }
             return round;
         } finally {
@@ -421,6 +422,7 @@ final class LogFlush {
 
     private void onSyncError(IOException e) {
         if (!isRecoverable(e)) {
+            syncError = e;
             status.compareAndSet(Status.OPEN, Status.SYNC_FAILED);
             LogMoment.FLUSH_FAILED.reach();
         }

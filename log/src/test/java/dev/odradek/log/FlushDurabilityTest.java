@@ -178,7 +178,10 @@ final class FlushDurabilityTest {
         assertThatThrownBy(failsInRoll ? orders.log::roll : maintenance()::flush)
                 .isInstanceOf(LogFailureException.class);
 
-        assertThatThrownBy(maintenance()::flush).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(maintenance()::flush)
+                .isInstanceOf(LogFailureException.class)
+                .rootCause()
+                .hasMessageContaining("Input/output error");
         assertThat(orders.log.recoveryPoint()).isZero();
     }
 
