@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.DamagedSegmentException;
@@ -191,6 +192,31 @@ public final class LogRepair {
                                 .mapToLong(Segment::decidedOffset))
                 .min()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    /// Whether the open transaction of a producer may be two, because a replay has skipped damage
+    /// between its records that may be the marker of the first.
+    public boolean mayHideMarkerOf(long producerId) {
+        if (!(state.producers.entry(producerId) instanceof ProducerEntry producer)
+                || producer.transactionFirstOffset() < 0) {
+            return false;
+        }
+        long firstOffset = producer.transactionFirstOffset();
+        SegmentList segments = state.segments;
+        return segments.all().stream()
+                .skip(Math.max(0, segments.floor(firstOffset)))
+                .filter(segment -> segment.replayMark() == ReplayMark.TRANSACTIONS)
+                .anyMatch(segment ->
+                        mayHaveDamageBetween(segment, firstOffset, producer.lastOffset()));
+    }
+
+    private static boolean mayHaveDamageBetween(Segment marked, long firstOffset, long lastOffset) {
+        List<DamagedRange> located = marked.damage().ranges();
+        return located.isEmpty()
+                ? marked.baseOffset() < lastOffset
+                : located.stream()
+                        .anyMatch(each ->
+                                firstOffset < each.untilOffset() && each.fromOffset() < lastOffset);
     }
 
     /// Returns the located ranges that have offsets from the log start offset on.

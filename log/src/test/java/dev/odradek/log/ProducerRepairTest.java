@@ -130,6 +130,27 @@ final class ProducerRepairTest {
         assertThat(orders.log.startVerification(2, (short) 0, 0, false)).isEqualTo(started);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "t1 !c1 d,    t1,   1, true",
+        "t1 !c1 d,    / t1, 1, true",
+        "t1 !c1 d,    d,    1, false",
+        "t2 !c2 d,    t1 t1, 1, false",
+        "!d t1 d,     t1,   0, false",
+        "t1 !c1 d,    t1 c1, 1, false"
+    })
+    void onlyDamageBetweenOpenRecordsMayHideTheirMarker(
+            String beforeCrash, String afterCrash, long damagedOffset, boolean mayHide)
+            throws IOException {
+        damageAndReplay(beforeCrash);
+        append(afterCrash);
+        assertThat(orders.log.repair().mayHideMarkerOf(1) || !mayHide).isTrue();
+
+        orders.locateDamage(damagedOffset);
+
+        assertThat(orders.log.repair().mayHideMarkerOf(1)).isEqualTo(mayHide);
+    }
+
     @Test
     void committedReadsEndAtTheTransactionThatTheDamageMayDecide() throws IOException {
         damageAndReplay("d t2 a2 t1 d !c1 d");

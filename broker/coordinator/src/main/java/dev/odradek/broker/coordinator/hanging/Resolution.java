@@ -163,7 +163,7 @@ final class Resolution {
                         subject -> logs.rulesFor(subject, view, checked, holds.usesTimestamps()))
                 .thenAccept(rules -> {
                     if (rules.byCoordinator() instanceof Verdict verdict) {
-                        apply(open, verdict);
+                        apply(open, unlessDamaged(open, verdict));
                     } else {
                         undecided.add(new Undecided(open, rules));
                     }
@@ -178,7 +178,8 @@ final class Resolution {
                 .markersOf(open, each.rules, own, limits.nowMs())
                 .thenCompose(found -> {
                     found.failures.putAll(states.failures());
-                    Verdict verdict = judge(each, found, states.expiredEarlyUntilMs());
+                    Verdict verdict =
+                            unlessDamaged(open, judge(each, found, states.expiredEarlyUntilMs()));
                     if (verdict instanceof Verdict.Forgotten && !each.rules.isFenced()) {
                         return fence(open, Objects.requireNonNull(viewOf(open)));
                     }
@@ -217,6 +218,20 @@ final class Resolution {
             throw new CompletionException(found.failures.values().iterator().next());
         }
         return verdict;
+    }
+
+    /// The outcome of the first of two transactions must not end the second.
+    private static Verdict unlessDamaged(OpenTransaction open, Verdict verdict) {
+        boolean writesMarker =
+                verdict instanceof Verdict.Ended || verdict instanceof Verdict.Forgotten;
+        return writesMarker
+                        && open.partition()
+                                .log()
+                                .repair()
+                                .mayHideMarkerOf(open.producer().producerId())
+                ? new Verdict.Unknown(
+                        "a damaged batch between its records may be a marker. Repair the log first")
+                : verdict;
     }
 
     private void apply(OpenTransaction open, Verdict verdict) {

@@ -2,15 +2,18 @@ package dev.odradek.broker.coordinator.hanging;
 
 import static dev.odradek.broker.coordinator.hanging.ClusterAfterLoss.START_MS;
 import static dev.odradek.broker.coordinator.hanging.ClusterAfterLoss.WRITTEN_MS;
+import static dev.odradek.groups.transaction.TransactionState.COMPLETE_COMMIT;
 import static dev.odradek.groups.transaction.TransactionState.EMPTY;
 import static dev.odradek.groups.transaction.TransactionState.ONGOING;
 import static dev.odradek.groups.transaction.TransactionState.PREPARE_ABORT;
+import static dev.odradek.groups.transaction.TransactionState.PREPARE_COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.coordinator.TransactionGate.Admission;
 import dev.odradek.groups.transaction.TransactionState;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.producer.EntryKind;
+import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.DescribeProducersRequest;
@@ -18,6 +21,7 @@ import dev.odradek.wire.message.DescribeProducersResponse;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.record.ControlRecords;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -251,6 +255,27 @@ class HangingResolutionTest {
         runFirstCheck();
 
         assertThat(orders.contents()).isEqualTo(contents);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void endsNothingWhileSkippedDamageMayHideAMarkerBetweenItsRecords(boolean isCommitted)
+            throws IOException {
+        orders.write("data5", WRITTEN_MS).failOver();
+        ReplayMark.TRANSACTIONS.set(
+                orders.partition.log().maintenance().cleanable().snapshot().active());
+        if (isCommitted) {
+            coordinator.log(5, EMPTY).log(5, ONGOING, orders).log(5, PREPARE_COMMIT, orders).log(
+                    5, COMPLETE_COMMIT);
+        } else {
+            forgetAndFence();
+        }
+
+        runFirstCheck();
+        cluster.runForMs(1_000);
+
+        assertThat(orders.contents()).isEqualTo("data5 data5");
+        assertThat(broker.hangingPartitions()).isOne();
     }
 
     @Test
