@@ -52,7 +52,7 @@ public enum LogMoment implements Moment {
     RECOVERY_RESTARTING_LOG,
     /// Recovery has rebuilt the indexes of a flushed segment, and is about to install them.
     RECOVERY_REBUILT_INDEXES,
-    /// Recovery has cut a segment, and is about to remove any segments after it.
+    /// Recovery has removed any segments after the one that it is about to cut.
     RECOVERY_CUT_LOG,
     /// Recovery is about to flush the records that it has found above the recovery point.
     RECOVERY_FLUSHING,

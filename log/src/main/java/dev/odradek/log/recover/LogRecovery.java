@@ -291,15 +291,17 @@ public final class LogRecovery {
         if (cut != null) {
             check.beforeCut(cut);
             truncatedBytes += cut.invalidBytes();
-            new TailRemoval(request, damagedFiles, cut).apply(segment);
+            var removal = new TailRemoval(request, damagedFiles, cut);
+            removal.prepare();
+            // The log shrinks from its end. If recovery is interrupted, a cut segment before later
+            // ones would pass for the work of the cleaner.
+            dropSegments(later.reversed(), true);
+            LogMoment.RECOVERY_CUT_LOG.reach();
+            removal.truncate(segment);
         }
         segment.transactionIndex().releaseReserved();
         if (!later.isEmpty()) {
             SegmentRecovery.commitRebuild(segment);
-        }
-        if (cut != null) {
-            LogMoment.RECOVERY_CUT_LOG.reach();
-            dropSegments(later, true);
         }
         return cut != null;
     }

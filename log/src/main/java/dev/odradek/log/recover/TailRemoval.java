@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 record TailRemoval(RecoveryRequest request, DamagedFiles damagedFiles, Cut cut) {
     private static final Logger log = LoggerFactory.getLogger(TailRemoval.class);
 
-    void apply(Segment segment) throws IOException {
+    /// Logs the cut, and saves the bytes that it will remove.
+    void prepare() throws IOException {
         long invalidBytes = cut.invalidBytes();
         if (invalidBytes == 0) {
             LogMoment.RECOVERY_FOUND_GAP.reach();
@@ -50,7 +51,12 @@ record TailRemoval(RecoveryRequest request, DamagedFiles damagedFiles, Cut cut) 
                     cut.reason(),
                     cut.offset());
         }
-        SegmentRecovery.truncateUnindexed(segment);
+    }
+
+    void truncate(Segment segment) throws IOException {
+        if (cut.invalidBytes() > 0) {
+            SegmentRecovery.truncateUnindexed(segment);
+        }
     }
 
     /// Copies the bytes that are about to be truncated to a `.damaged` file.

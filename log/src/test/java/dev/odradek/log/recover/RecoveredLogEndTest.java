@@ -6,13 +6,19 @@ import static dev.odradek.log.PartitionImage.script;
 import static dev.odradek.log.PartitionImage.words;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.odradek.log.PartitionImage;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.Segment;
+import dev.odradek.sim.DiskCall;
+import dev.odradek.sim.DiskError;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the end offset of a recovered log, and its conflicts with the log start offset.
@@ -23,6 +29,40 @@ final class RecoveredLogEndTest {
 
     RecoveredLogEndTest() throws IOException {
         log = new RecoveryFixture();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WRITE", "TRUNCATE", "RENAME", "DELETE", "FORCE", "SYNC_DIRECTORY"})
+    void interruptedCutLeavesNoGapInACompactedLog(DiskCall failed) throws IOException {
+        int interruptions = 0;
+        while (recoversAgainAfter(failed, interruptions + 1)) {
+            interruptions++;
+        }
+        assertThat(interruptions).isPositive();
+    }
+
+    /// Returns false if recovery makes fewer than `nth` such calls.
+    private static boolean recoversAgainAfter(DiskCall failed, int nth) throws IOException {
+        var torn = new RecoveryFixture();
+        torn.isCompacted = true;
+        torn.trust = Trust.FLUSHED;
+        torn.segment(0, atOffsets("0 1 2"));
+        torn.segment(3, atOffsets("3"));
+        torn.segment(4, atOffsets("4"));
+        byte[] content = torn.disk().read(PartitionImage.path("0.log"));
+        content[content.length - 2] ^= 1;
+        torn.write("0.log", content);
+        var calls = new AtomicInteger();
+        torn.sim.fail(failed, _ -> calls.incrementAndGet() == nth, 1, DiskError.INPUT_OUTPUT);
+
+        Throwable failure = catchThrowable(torn::recover);
+
+        if (calls.get() < nth) {
+            assertThat(failure).isNull();
+            return false;
+        }
+        assertThat(torn.recover().logEndOffset()).as("after call %d", nth).isEqualTo(2);
+        return true;
     }
 
     @Test
