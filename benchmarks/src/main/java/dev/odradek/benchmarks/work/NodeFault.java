@@ -10,7 +10,7 @@ public enum NodeFault {
     ISOLATED,
     /// SIGSTOP.
     FROZEN,
-    /// Its links to the other nodes take a second longer in each direction.
+    /// Its round trips to the other nodes take a second longer. With much more, it is fenced.
     SLOW,
     /// SIGKILL.
     KILLED,
@@ -27,7 +27,7 @@ public enum NodeFault {
         switch (this) {
             case ISOLATED -> links.isolate(victim);
             case FROZEN -> victim.pause();
-            case SLOW -> links.delay(victim, Duration.ofSeconds(1));
+            case SLOW -> links.delay(victim, Duration.ofMillis(500));
             case KILLED -> victim.kill();
             case STOPPED -> victim.stop();
         }
