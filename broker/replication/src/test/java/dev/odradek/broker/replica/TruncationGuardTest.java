@@ -195,7 +195,11 @@ class TruncationGuardTest {
         var reads = new AtomicInteger();
         cluster.node(1)
                 .disk
-                .fail(DiskCall.READ, _ -> reads.incrementAndGet() == failedRead, 1, DiskError.INPUT_OUTPUT);
+                .fail(
+                        DiskCall.READ,
+                        _ -> reads.incrementAndGet() == failedRead,
+                        1,
+                        DiskError.INPUT_OUTPUT);
 
         assertThatThrownBy(() -> guard.agreedUntil(new EpochEndOffset(0, 0), 0, sample, false))
                 .isInstanceOf(LogFailureException.class);
