@@ -12,11 +12,13 @@ import dev.odradek.broker.simulation.fault.MetadataBackup;
 import dev.odradek.broker.simulation.invariant.DeletedPrefix;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterPlan;
+import dev.odradek.broker.simulation.node.Replicas;
 import dev.odradek.broker.simulation.node.StoredBatch;
 import dev.odradek.broker.simulation.node.StoredSegments;
 import dev.odradek.broker.simulation.node.Timeline;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.RemotePartitionId;
+import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -60,6 +62,7 @@ final class LateTopic {
     /// @param onRollback called when the inspections end, because the metadata goes back
     void run(Runnable onRollback) {
         var withoutTopic = new MetadataBackup(cluster.state.nodes());
+        var backedUp = Replicas.of(cluster.state.image());
         admin.createTopic(NAME.topic(), 1);
         cluster.timeline.await(() -> leader().isPresent(), NAME + " has a leader");
         ClusterNode node = leader().orElseThrow();
@@ -82,6 +85,9 @@ final class LateTopic {
         }
         enableTiering(replica.log());
         cluster.timeline.await(() -> replica.log().localStartOffset() > 0, NAME + " is tiered");
+        if (hasMovedSince(backedUp)) {
+            return;
+        }
         onRollback.run();
         boolean keepsTopic = !random.nextBoolean();
         int replicas = replica.replicationFactor();
@@ -95,6 +101,16 @@ final class LateTopic {
                     () -> admin.alter(NAME.topic(), TIERED));
         }
         checkRemoteRecordsKept(id);
+    }
+
+    /// A request from the time of the faults can arrive late, and move another partition. Older
+    /// metadata would then name replicas that are deleted, which the shared checks do not permit.
+    private boolean hasMovedSince(Map<TopicPartition, PartitionRegistration> backedUp) {
+        var now = Replicas.of(cluster.state.image());
+        return backedUp.entrySet().stream()
+                .anyMatch(each ->
+                        now.get(each.getKey()) instanceof PartitionRegistration partition
+                                && !partition.replicas().equals(each.getValue().replicas()));
     }
 
     private long replicasWithRecords() {
