@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The links between the nodes of one cluster, one per direction. The source of a connection is
@@ -55,12 +56,7 @@ public final class Links implements AutoCloseable {
 
     /// Blocks all traffic between the node and the other nodes.
     public void isolate(Member member) {
-        for (Member other : members()) {
-            if (other != member) {
-                cut(member, other);
-                cut(other, member);
-            }
-        }
+        linksOf(member).forEach(Link::cut);
     }
 
     /// Delays all traffic between nodes.
@@ -74,12 +70,7 @@ public final class Links implements AutoCloseable {
 
     /// Delays the traffic between one node and the others, in each direction.
     public void delay(Member member, Duration delay) {
-        for (Member other : members()) {
-            if (other != member) {
-                link(member.id(), other.id()).delay(delay);
-                link(other.id(), member.id()).delay(delay);
-            }
-        }
+        linksOf(member).forEach(link -> link.delay(delay));
     }
 
     /// Removes all cuts and delays, and delivers the bytes that were held back.
@@ -108,6 +99,14 @@ public final class Links implements AutoCloseable {
             throw new AssertionError("No cluster is attached yet");
         }
         return joined.members();
+    }
+
+    /// Returns both directions between a node and each other node.
+    private Stream<Link> linksOf(Member member) {
+        return members().stream()
+                .filter(other -> other != member)
+                .flatMap(other ->
+                        Stream.of(link(member.id(), other.id()), link(other.id(), member.id())));
     }
 
     private Link link(int from, int to) {
