@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.client.RequestFailedException;
+import dev.odradek.log.ActiveProducer;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.DescribeTransactionsResponse;
@@ -78,8 +79,13 @@ class ClusterInquiryTest {
 
         var states = cluster.await(inquiry.statesOf(Set.of(PRODUCER)));
 
-        assertThat(states.of(PRODUCER)).isEqualTo(Map.of(orders.id(), orders.producer()));
-        assertThat(states.of(8)).isEmpty();
+        assertThat(states.byProducer())
+                .isEqualTo(
+                        Map.of(
+                                PRODUCER,
+                                Map.of(orders.id(), orders.producer()),
+                                ActiveProducer.PLACEHOLDER_ID,
+                                Map.of()));
         assertThat(states.failures()).containsOnlyKeys(moved.id(), offline.id());
         assertThat(states.failures().values())
                 .extracting(RequestFailedException::error)
