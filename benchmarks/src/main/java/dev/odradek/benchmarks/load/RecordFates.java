@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// What has become of the numbered records of one producer. Times are those of [System#nanoTime].
+/// The result and latency of each numbered record of one producer. Times are those of
+/// [System#nanoTime].
 ///
 /// Thread-safe.
 public final class RecordFates {

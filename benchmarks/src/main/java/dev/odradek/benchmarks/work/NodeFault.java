@@ -4,7 +4,7 @@ import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.link.Links;
 import java.time.Duration;
 
-/// What happens to the victim of a [SickNode].
+/// The fault that a [SickNode] injects into one node.
 public enum NodeFault {
     /// Reaches clients, but no other node.
     ISOLATED,
