@@ -1,7 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.log.producer.ProducerEntry;
-import dev.odradek.wire.CopyWrite;
+import dev.odradek.wire.record.BatchValidator;
 
 /// The state of a producer, as reported by DescribeProducers.
 ///
@@ -17,9 +17,8 @@ public record ActiveProducer(
         long transactionFirstOffset) {
     /// The ID of a placeholder for the transactional producers that a log has expired early. Its
     /// timestamp is that of their last marker, so it expires when the last of them would have. It
-    /// tells a search for markers that the log's other entries are incomplete. No cluster issues
-    /// this ID, and no batch has it.
-    public static final long PLACEHOLDER_ID = CopyWrite.PRODUCER_ID_MIN - 1;
+    /// tells a search for markers that the log's other entries are incomplete.
+    public static final long PLACEHOLDER_ID = BatchValidator.RESERVED_PRODUCER_ID;
 
     public static ActiveProducer of(ProducerEntry entry) {
         return new ActiveProducer(

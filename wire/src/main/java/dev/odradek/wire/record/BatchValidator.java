@@ -11,6 +11,7 @@ import static dev.odradek.wire.record.BatchLayout.NO_TIMESTAMP;
 import static dev.odradek.wire.record.BatchLayout.PREFIX_BYTES;
 import static dev.odradek.wire.record.BatchLayout.UNUSED_BITS;
 
+import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
@@ -34,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// cases, which Kafka either accepts or fails with UNKNOWN_SERVER_ERROR:
 ///
 /// - no records, bytes after the batch, unknown attribute bits, offsets within the batch that do
-///   not increase by one (consumers would lose records), a producer ID without an epoch, nulls with
-///   a size other than -1, compressed records that cannot be decompressed: INVALID_RECORD
+///   not increase by one (consumers would lose records), a producer ID without an epoch, the
+///   [#RESERVED_PRODUCER_ID], nulls with a size other than -1, compressed records that cannot be
+///   decompressed: INVALID_RECORD
 /// - an unknown compression type: UNSUPPORTED_COMPRESSION_TYPE
 /// - records that decompress to more than the [ValidationRules] allow: MESSAGE_TOO_LARGE
 /// - wrong log append time or delete horizon bits, or a wrong max timestamp: corrected, and the CRC
@@ -44,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 /// Records are iterated without allocating an object for each, and an instance is reused across
 /// batches. Not thread-safe: only one caller may use an instance at a time.
 public final class BatchValidator {
+    /// Names an entry that a log adds to its own producer state. No cluster issues this ID.
+    public static final long RESERVED_PRODUCER_ID = CopyWrite.PRODUCER_ID_MIN - 1;
+
     /// The maximum number of record errors reported for one batch.
     private static final int RECORD_ERRORS_MAX = 1000;
 
@@ -200,6 +205,12 @@ public final class BatchValidator {
         if (batch.hasProducerId() && batch.producerEpoch() <= NO_PRODUCER_EPOCH) {
             return invalid(
                     "the batch from producer " + batch.producerId() + " has no producer epoch");
+        }
+        if (batch.producerId() == RESERVED_PRODUCER_ID) {
+            return invalid(
+                    "producer ID "
+                            + RESERVED_PRODUCER_ID
+                            + " is reserved; request one with InitProducerId");
         }
         if ((batch.attributes() & UNUSED_BITS) != 0) {
             return invalid("unknown attributes 0x" + Integer.toHexString(batch.attributes()));

@@ -196,6 +196,18 @@ class BatchValidatorTest {
     }
 
     @Test
+    void reservedProducerIdIsInvalid() {
+        expect(
+                ErrorCode.INVALID_RECORD,
+                patched(b -> {
+                    b.setLong(BatchLayout.PRODUCER_ID_AT, BatchValidator.RESERVED_PRODUCER_ID);
+                    b.setShort(BatchLayout.PRODUCER_EPOCH_AT, 0);
+                    b.setInt(BatchLayout.BASE_SEQUENCE_AT, 0);
+                }),
+                0);
+    }
+
+    @Test
     void producerWithoutSequenceOrEpochIsInvalid() {
         expect(
                 ErrorCode.INVALID_RECORD,
