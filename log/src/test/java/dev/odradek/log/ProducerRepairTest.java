@@ -132,23 +132,27 @@ final class ProducerRepairTest {
 
     @ParameterizedTest
     @CsvSource({
-        "t1 !c1 d,    t1,   1, true",
-        "t1 !c1 d,    / t1, 1, true",
-        "t1 !c1 d,    d,    1, false",
-        "t2 !c2 d,    t1 t1, 1, false",
-        "!d t1 d,     t1,   0, false",
-        "t1 !c1 d,    t1 c1, 1, false"
+        "t1 !c1 d, t1,    1, true,  true",
+        "t1 !c1 d, / t1,  1, true,  true",
+        "t1 !c1 d, d,     1, false, false",
+        "t2 !c2 d, t1 t1, 1, true,  false",
+        "!d t1 d,  t1,    0, false, false",
+        "t1 !c1 d, t1 c1, 1, false, false"
     })
     void onlyDamageBetweenOpenRecordsMayHideTheirMarker(
-            String beforeCrash, String afterCrash, long damagedOffset, boolean mayHide)
+            String beforeCrash,
+            String afterCrash,
+            long damagedOffset,
+            boolean whileUnlocated,
+            boolean onceLocated)
             throws IOException {
         damageAndReplay(beforeCrash);
         append(afterCrash);
-        assertThat(orders.log.repair().mayHideMarkerOf(1) || !mayHide).isTrue();
+        assertThat(orders.log.repair().mayHideMarkerOf(1)).isEqualTo(whileUnlocated);
 
         orders.locateDamage(damagedOffset);
 
-        assertThat(orders.log.repair().mayHideMarkerOf(1)).isEqualTo(mayHide);
+        assertThat(orders.log.repair().mayHideMarkerOf(1)).isEqualTo(onceLocated);
     }
 
     @Test
