@@ -221,7 +221,7 @@ final class HangingRules {
     }
 
     /// Decides the open transaction from the markers in other partitions. Returns null unless one
-    /// of them certainly belongs to this transaction.
+    /// of them belongs to this transaction, or to an earlier one with the same producer epoch.
     ///
     /// @param endings the producer's markers in the other partitions, each partition's in log order
     /// @param listed the partitions of the transaction that the coordinator has in progress
@@ -236,19 +236,36 @@ final class HangingRules {
         } else if (own == null && !history.changes().isEmpty() && !reachesBack()) {
             until = from + 1;
         }
+        Verdict doubt = null;
         for (Ending each : endings) {
             boolean isOwn =
                     each.epoch() == epoch
                             ? listed.contains(each.partition()) && endsOwnAttempt(each)
                             : each.epoch() == epoch + 1 && each.committed();
-            if (isOwn && each.coordinatorEpoch() >= from && each.coordinatorEpoch() < until) {
+            if (!isOwn || each.coordinatorEpoch() < from || each.coordinatorEpoch() >= until) {
+                continue;
+            }
+            if (!mayPrecedeReuse(each)) {
                 return new Verdict.Ended(
                         each.committed(),
                         each.epoch(),
                         each.partition() + " has this marker of it");
             }
+            doubt =
+                    new Verdict.Unknown(
+                            each.partition()
+                                    + " has a commit in its producer epoch that is older than its records");
         }
-        return null;
+        return doubt;
+    }
+
+    /// Whether a marker may have ended an earlier transaction with the same producer epoch. One
+    /// coordinator may have lost that transaction and assigned the epoch again, and the next may
+    /// have lost the open one. The producer's clock may also be ahead, so this proves nothing.
+    private boolean mayPrecedeReuse(Ending ending) {
+        return own == null
+                && history.coordinatorEpoch() > ending.coordinatorEpoch() + 1
+                && ending.timestampMs() + SKEW_MS < subject.producer.lastTimestampMs();
     }
 
     private boolean endsOwnAttempt(Ending ending) {

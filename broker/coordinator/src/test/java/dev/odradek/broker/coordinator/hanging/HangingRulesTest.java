@@ -31,6 +31,8 @@ class HangingRulesTest {
     private final List<Change> changes = new ArrayList<>();
     private final List<Ending> endings = new ArrayList<>();
     private boolean mayLackMarkers;
+    private long writtenMs;
+    private int coordinatorEpoch = 1;
 
     @Test
     void commitOfAReusedEpochIsNotItsOwn() {
@@ -42,6 +44,20 @@ class HangingRulesTest {
         endings.add(new Ending(OTHER, (short) 6, true, 0, 200));
         assertThat(decide(false))
                 .isEqualTo(new Verdict.Ended(true, 6, "other-0 has this marker of it"));
+    }
+
+    @Test
+    void commitThatIsOlderThanItsRecordsDecidesNothingAfterTwoFailovers() {
+        log(4, EMPTY, 0, 0);
+        endings.add(new Ending(OTHER, (short) 6, true, 0, 200));
+        writtenMs = 200 + HangingRules.SKEW_MS + 1;
+        assertThat(decide(true)).isInstanceOf(Verdict.Ended.class);
+
+        coordinatorEpoch = 2;
+        assertThat(decide(true)).isInstanceOf(Verdict.Unknown.class);
+
+        writtenMs--;
+        assertThat(decide(true)).isInstanceOf(Verdict.Ended.class);
     }
 
     @Test
@@ -102,8 +118,15 @@ class HangingRulesTest {
         var previous = new ProducerTrace(EPOCH, new EndTxnMarker(true, 0), 100);
         var subject =
                 new Subject(
-                        ORDERS, new ActiveProducer(7, EPOCH, 0, 0, 0, 9), previous, false, 0, 400);
-        var rules = new HangingRules(subject, new CoordinatorHistory(changes, 1), usesTimestamps);
+                        ORDERS,
+                        new ActiveProducer(7, EPOCH, 0, writtenMs, 0, 9),
+                        previous,
+                        false,
+                        0,
+                        400);
+        var rules =
+                new HangingRules(
+                        subject, new CoordinatorHistory(changes, coordinatorEpoch), usesTimestamps);
         return Optional.ofNullable(rules.byCoordinator())
                 .or(() -> Optional.ofNullable(rules.byMarkers(endings, Set.of())))
                 .orElseGet(() -> rules.withoutMarker(endings, mayLackMarkers, 1_000));
