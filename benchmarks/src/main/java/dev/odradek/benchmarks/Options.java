@@ -35,7 +35,8 @@ record Options(
               --rounds         how many times to run each workload (default: 5)
               --quick          short, scaled-down run; checks the setup, but its figures mean little
               --seconds        measurement time of each workload; increase it to attach a profiler
-              --only           workloads to run, such as bulk-1k,one-record,backlog (default: all)
+              --only           workloads to run, such as bulk-1k,one-record,backlog (default: all);
+                               "map" selects the loads that resemble production
               --peers          any of odradek, kafka, kafka-tuned (the default), and of kafka-wan and
                                odradek-unpipelined, which are meant for `--only delay`; without --only,
                                kafka-tuned runs a subset of the workloads
@@ -75,6 +76,9 @@ record Options(
                 case "--peers" -> peers = list(value(arguments, ++i)).stream().distinct().toList();
                 default -> throw new IllegalArgumentException("unknown option " + arguments.get(i));
             }
+        }
+        if (only.remove(ClusterPlan.NAME)) {
+            ClusterPlan.stages().forEach(stage -> only.add(stage.name()));
         }
         for (String name : only) {
             if (!BenchmarkPlan.names().contains(name)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.Figure;
 import dev.odradek.benchmarks.result.Findings;
+import dev.odradek.benchmarks.work.Overload;
 import dev.odradek.benchmarks.work.Pace;
 import dev.odradek.benchmarks.work.Stage;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +19,12 @@ class ClusterPlanIT {
         var findings = new Findings();
 
         for (Stage stage : ClusterPlan.stages()) {
-            stage.run(Peer.odradek(), 1, Pace.quick().withShortWarmUp(true), findings, _ -> {});
+            stage.run(
+                    Peer.odradek(),
+                    1,
+                    Pace.quick().withShortWarmUp(true).withOverload(Overload.ACCEPT),
+                    findings,
+                    _ -> {});
         }
 
         // A node that has just started may be too slow for the rate.
@@ -29,6 +35,13 @@ class ClusterPlanIT {
                         "cluster-max/rate",
                         "cluster-sparse-12/cpu",
                         "cluster-secured/settled",
-                        "first-gigabyte/cpu");
+                        "cluster-flushed/cpu",
+                        "cluster-compacted/cpu",
+                        "cluster-producers/cpu",
+                        "cluster-transactions/cpu",
+                        "cluster-commits/cpu",
+                        "first-minute/cpu",
+                        "rolling-restart/p50",
+                        "first-gigabyte/warm-cpu");
     }
 }

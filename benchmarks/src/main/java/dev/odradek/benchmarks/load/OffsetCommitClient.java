@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Commits offsets of one partition for a group without members, like a consumer with manually
+/// Commits offsets of partition 0 for a group without members, like a consumer with manually
 /// assigned partitions.
 public final class OffsetCommitClient extends LoadClient {
     private static final int NO_GENERATION = -1;
@@ -17,12 +17,12 @@ public final class OffsetCommitClient extends LoadClient {
     private final ByteBuffer frame;
     private final int requestBytes;
 
-    public OffsetCommitClient(
-            LoadLoop loop, Tally tally, Topic topic, int partition, String group) {
-        super(loop, topic.port(partition), tally);
+    /// @param port that of the group's coordinator
+    public OffsetCommitClient(LoadLoop loop, Tally tally, int port, Topic topic, String group) {
+        super(loop, port, tally);
         var committed =
                 new OffsetCommitRequestPartition()
-                        .partitionIndex(partition)
+                        .partitionIndex(0)
                         .committedOffset(1)
                         .committedLeaderEpoch(0)
                         .committedMetadata("");

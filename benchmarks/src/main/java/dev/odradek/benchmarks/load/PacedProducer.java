@@ -10,6 +10,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -26,11 +28,12 @@ public final class PacedProducer implements AutoCloseable {
     private final List<byte[]> values;
     private final KafkaProducer<byte[], byte[]> producer;
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+    private final Recorder latencies = new Recorder(3);
     private long sent;
 
-    /// @param isKeyed whether each record has a key of its own, which spreads the records over all
-    ///   partitions; otherwise the producer fills one batch at a time
-    public record Records(int valueBytes, boolean isKeyed, Compression compression) {}
+    /// @param keys the number of distinct keys, which spread the records over all partitions; with
+    ///   0, the producer fills one batch at a time
+    public record Records(int valueBytes, int keys, Compression compression) {}
 
     public PacedProducer(Map<String, String> settings, String topic, Records records) {
         this.topic = topic;
@@ -70,11 +73,17 @@ public final class PacedProducer implements AutoCloseable {
     private void send(long dueNanos) {
         byte[] value = values.get((int) (sent % DISTINCT_VALUES)).clone();
         ByteBuffer.wrap(value).putLong(dueNanos);
-        byte[] key = records.isKeyed ? ByteBuffer.allocate(Long.BYTES).putLong(sent).array() : null;
+        byte[] key =
+                records.keys == 0
+                        ? null
+                        : ByteBuffer.allocate(Long.BYTES).putLong(sent % records.keys).array();
         var _ =
                 producer.send(
                         new ProducerRecord<>(topic, key, value),
-                        (_, failed) -> failure.compareAndSet(null, failed));
+                        (_, failed) -> {
+                            failure.compareAndSet(null, failed);
+                            latencies.recordValue(System.nanoTime() - dueNanos);
+                        });
         sent++;
     }
 
@@ -88,6 +97,12 @@ public final class PacedProducer implements AutoCloseable {
             throw new IllegalStateException("the Java producer failed: " + failed, failed);
         }
         return sent;
+    }
+
+    /// Returns the nanoseconds from when each record was due until its acknowledgement, since the
+    /// last call.
+    Histogram takeLatencies() {
+        return latencies.getIntervalHistogram();
     }
 
     @Override

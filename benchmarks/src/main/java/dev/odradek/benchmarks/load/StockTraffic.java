@@ -27,6 +27,9 @@ public final class StockTraffic implements AutoCloseable {
     private volatile @Nullable RuntimeException failure;
     private volatile boolean isClosed;
 
+    /// The nanoseconds from when each record was due.
+    public record Latencies(Histogram acknowledged, Histogram consumed) {}
+
     /// @param settings those of all clients, which include how to reach the cluster
     public StockTraffic(Map<String, String> settings, String topic, Records records, int groups) {
         this.producer = new PacedProducer(settings, topic, records);
@@ -68,9 +71,9 @@ public final class StockTraffic implements AutoCloseable {
 
     /// Waits until every group has received every record.
     ///
-    /// @return the latencies since the last call, in nanoseconds from when each record was due
+    /// @return the latencies since the last call
     /// @throws IllegalStateException if a client has failed, or records are missing or repeated
-    public Histogram drain() {
+    public Latencies drain() {
         long expected = producer.flush() * consumers.size();
         var _ =
                 Await.within(DRAIN_TIMEOUT)
@@ -87,7 +90,7 @@ public final class StockTraffic implements AutoCloseable {
                     "the consumers received %d records instead of %d"
                             .formatted(consumed.get(), expected));
         }
-        return latencies.getIntervalHistogram();
+        return new Latencies(producer.takeLatencies(), latencies.getIntervalHistogram());
     }
 
     @Override

@@ -9,10 +9,10 @@ import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/// Reads the CPU time of another process in nanoseconds, including terminated threads. `/proc`
-/// reports it in 10 ms ticks, and a light workload uses only a few dozen ticks during a
-/// measurement. Source: clock_getcpuclockid(3).
-final class ProcessClock {
+/// Reads the CPU time of a process in nanoseconds, including terminated threads. `/proc` reports it
+/// in 10 ms ticks, and a light workload uses only a few dozen ticks during a measurement. Source:
+/// clock_getcpuclockid(3).
+public final class ProcessClock {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final StructLayout TIMESPEC =
             MemoryLayout.structLayout(ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG);
@@ -28,6 +28,10 @@ final class ProcessClock {
                             ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS));
 
     private ProcessClock() {}
+
+    public static double ownSeconds() {
+        return seconds(ProcessHandle.current().pid());
+    }
 
     /// @throws IllegalStateException if the process does not exist
     static double seconds(long pid) {

@@ -97,7 +97,7 @@ public record DelayedCatchUp(Duration roundTrip, int partitions) implements Dela
         for (Topic topic : topics) {
             WAIT.until(
                     size + " replicas in each ISR of " + topic.name(),
-                    () -> broker.hasIsrSize(topic, size));
+                    () -> broker.hasIsrSize(topic.name(), size));
         }
     }
 }

@@ -39,12 +39,14 @@ final class LoadMeter {
     /// The result of one measurement window.
     ///
     /// @param cpuTime the broker's CPU time
+    /// @param clientSeconds the CPU time of the thread that reads the responses
     /// @param counts the requests sent and completed in the window
     /// @param deliveredBytes the bytes delivered to consumers in the window
     /// @param lateness the send delays of the schedule; empty for a closed loop
     record Reading(
             double seconds,
             ProcessorTime cpuTime,
+            double clientSeconds,
             Tally.Counts counts,
             long deliveredBytes,
             Tally tally,
@@ -95,7 +97,8 @@ final class LoadMeter {
         ProcessorTime after = broker.cpuTime();
         Tally.Counts counts = tally.counts().minus(countsBefore);
         Overload overload = broker.pace().overload();
-        overload.checkClient("reading responses", loop.cpuNanos() - loopBefore, nanos);
+        long loopNanos = loop.cpuNanos() - loopBefore;
+        overload.checkClient("reading responses", loopNanos, nanos);
         if (schedule != null) {
             overload.checkClient("sending", schedule.cpuNanos() - scheduleBefore, nanos);
             overload.checkBroker(counts.sent(), counts.completed());
@@ -103,6 +106,7 @@ final class LoadMeter {
         return new Reading(
                 nanos / 1e9,
                 after.minus(before),
+                loopNanos / 1e9,
                 counts,
                 readers.stream().mapToLong(each -> each.counts().bytes()).sum() - deliveredBefore,
                 tally,

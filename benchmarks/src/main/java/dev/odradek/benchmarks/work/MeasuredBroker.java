@@ -264,6 +264,16 @@ public final class MeasuredBroker implements AutoCloseable {
                         .all());
     }
 
+    void configure(Topic topic, Map<String, String> configs) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+        List<AlterConfigOp> changes =
+                configs.entrySet().stream()
+                        .map(each -> new ConfigEntry(each.getKey(), each.getValue()))
+                        .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+                        .toList();
+        get(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+    }
+
     public void delete(Topic topic) {
         get(admin.deleteTopics(List.of(topic.name())).all());
     }
@@ -303,14 +313,14 @@ public final class MeasuredBroker implements AutoCloseable {
     /// Like [#checkRecords], and also requires that every node is in every ISR.
     void checkReplicated(Topic topic, long acknowledged) throws MeasurementRejectedException {
         checkRecords(topic, acknowledged);
-        if (!hasIsrSize(topic, nodes.size())) {
+        if (!hasIsrSize(topic.name(), nodes.size())) {
             throw new MeasurementRejectedException("a follower left an ISR of " + topic.name());
         }
     }
 
     /// Returns whether the ISR of each partition has this size.
-    boolean hasIsrSize(Topic topic, int size) {
-        return get(admin.describeTopics(List.of(topic.name())).allTopicNames()).values().stream()
+    boolean hasIsrSize(String topic, int size) {
+        return get(admin.describeTopics(List.of(topic)).allTopicNames()).values().stream()
                 .flatMap(description -> description.partitions().stream())
                 .allMatch(partition -> partition.isr().size() == size);
     }

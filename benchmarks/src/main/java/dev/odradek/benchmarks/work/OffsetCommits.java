@@ -5,9 +5,10 @@ import dev.odradek.benchmarks.load.OffsetCommitClient;
 import dev.odradek.benchmarks.load.OpenLoop;
 import dev.odradek.benchmarks.load.Tally;
 import dev.odradek.benchmarks.load.Topic;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -17,26 +18,19 @@ public record OffsetCommits(String name, int groups, double requestsPerSecond) i
     @Override
     public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.create(name, 1);
-        List<String> names = new ArrayList<>();
-        for (int group = 0; group < groups; group++) {
-            String id = name + "-" + group;
-            names.add(id);
-            // Use the admin client first, because it waits until a coordinator is available.
-            MeasuredBroker.get(
-                    broker.admin()
-                            .alterConsumerGroupOffsets(
-                                    id,
-                                    Map.of(
-                                            new TopicPartition(topic.name(), 0),
-                                            new OffsetAndMetadata(0)))
-                            .all());
-        }
+        Map<String, ConsumerGroupDescription> created = createGroups(broker, topic);
         var tally = new Tally();
         LoadMeter.Reading reading;
         try (var loop = LoadLoop.realtime()) {
             List<OffsetCommitClient> clients =
-                    names.stream()
-                            .map(group -> new OffsetCommitClient(loop, tally, topic, 0, group))
+                    created.values().stream()
+                            .map(group ->
+                                    new OffsetCommitClient(
+                                            loop,
+                                            tally,
+                                            group.coordinator().port(),
+                                            topic,
+                                            group.groupId()))
                             .toList();
             var meter = new LoadMeter(broker, loop, tally);
             meter.warmUpJit(clients);
@@ -49,5 +43,15 @@ public record OffsetCommits(String name, int groups, double requestsPerSecond) i
         CommonFigures.latencies(broker, name, "commit", reading.latencies());
         CommonFigures.lateness(broker, name, reading.lateness());
         broker.delete(topic);
+    }
+
+    /// Uses the admin client, because it waits until the coordinators are available.
+    private Map<String, ConsumerGroupDescription> createGroups(MeasuredBroker broker, Topic topic) {
+        List<String> names = IntStream.range(0, groups).mapToObj(i -> name + "-" + i).toList();
+        var offsets = Map.of(new TopicPartition(topic.name(), 0), new OffsetAndMetadata(0));
+        for (String group : names) {
+            MeasuredBroker.get(broker.admin().alterConsumerGroupOffsets(group, offsets).all());
+        }
+        return MeasuredBroker.get(broker.admin().describeConsumerGroups(names).all());
     }
 }

@@ -15,7 +15,7 @@ final class Settling {
     private static final int SPAN = 4;
 
     private static final int WINDOWS_MAX = 60;
-    private static final int SHORT_WINDOWS_MAX = 20;
+    private static final int SHORT_WINDOW_DIVISOR = 3;
     private static final double STEADY = 0.95;
     private static final double COMPILERS_SHARE_MAX = 0.1;
 
@@ -35,14 +35,13 @@ final class Settling {
         }
     }
 
-    /// Runs the load until the broker has settled, for at most 60 times the standard warm-up (20
-    /// times with a short one), and records how long that took.
+    /// Runs the load until the broker has settled, and records how long that took. A window lasts
+    /// the standard warm-up, or a third of it with a short one.
     static <E extends Exception> void settle(MeasuredBroker broker, String work, Load<E> load)
             throws E {
-        Duration window = broker.pace().warmUp();
-        long windowsMax =
-                broker.pace()
-                        .scaled(broker.pace().shortWarmUp() ? SHORT_WINDOWS_MAX : WINDOWS_MAX, 1);
+        Pace pace = broker.pace();
+        Duration window = pace.warmUp().dividedBy(pace.shortWarmUp() ? SHORT_WINDOW_DIVISOR : 1);
+        long windowsMax = pace.scaled(WINDOWS_MAX, 1);
         List<Cost> costs = new ArrayList<>();
         ProcessorTime before = broker.cpuTime();
         while (costs.size() < windowsMax && !isSettled(costs)) {

@@ -16,7 +16,7 @@ import java.util.Map;
 public record StockClients(
         String name, double megabytesPerSecond, Map<String, String> clientSettings)
         implements Workload {
-    static final Records RECORDS = new Records(1024, false, Compression.NONE);
+    static final Records RECORDS = new Records(1024, 0, Compression.NONE);
 
     private static final int PARTITIONS = 4;
     private static final String REQUEST_BYTES = Integer.toString(64 * 1024);

@@ -22,6 +22,12 @@ public record Throughput(String name, Producers producers, int partitions) imple
                 FigureUnit.MB_PER_SECOND,
                 reading.counts().bytes() / 1e6 / reading.seconds());
         CommonFigures.perGigabyte(broker, name, reading);
+        broker.recordDetail(
+                name,
+                "clients",
+                "CPU of the generator",
+                FigureUnit.CPU_SECONDS_PER_GB,
+                reading.clientSeconds() / reading.gigabytes());
         broker.delete(topic);
     }
 

@@ -14,13 +14,20 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Java producers that commit transactions back to back.
+/// Java producers that commit transactions.
 ///
 /// @param producers the number of producers, each with its own transactional ID
 /// @param records the number of records per transaction, sent round-robin to all partitions
-public record Transactions(String name, int producers, int records, int partitions)
+/// @param interval the time between the starts of a producer's transactions; with zero, and during
+///   the warm-up, they run back to back
+public record Transactions(
+        String name, int producers, int records, int partitions, Duration interval)
         implements Workload {
     private static final int VALUE_BYTES = 100;
+
+    public Transactions(String name, int producers, int records, int partitions) {
+        this(name, producers, records, partitions, Duration.ZERO);
+    }
 
     @Override
     public void run(MeasuredBroker broker) throws MeasurementRejectedException {
@@ -34,7 +41,8 @@ public record Transactions(String name, int producers, int records, int partitio
             for (int id = 0; id < producers; id++) {
                 clients.add(producer(broker, name + "-" + id));
             }
-            commitAll(clients, topic, warmUp(broker), failures);
+            new Transactions(name, producers, records, partitions)
+                    .commitAll(clients, topic, warmUp(broker), failures);
             ProcessorTime before = broker.cpuTime();
             start = System.nanoTime();
             nanos = commitAll(clients, topic, broker.pace().measured(), failures);
@@ -99,7 +107,12 @@ public record Transactions(String name, int producers, int records, int partitio
                                         .name("transactions")
                                         .start(() -> {
                                             try {
-                                                commit(client, topic, end, nanos);
+                                                commit(
+                                                        client,
+                                                        clients.indexOf(client),
+                                                        topic,
+                                                        end,
+                                                        nanos);
                                             } catch (RuntimeException e) {
                                                 failures.add(e);
                                             }
@@ -116,8 +129,14 @@ public record Transactions(String name, int producers, int records, int partitio
     }
 
     private void commit(
-            KafkaProducer<byte[], byte[]> producer, Topic topic, long end, Histogram nanos) {
+            KafkaProducer<byte[], byte[]> producer,
+            int turn,
+            Topic topic,
+            long end,
+            Histogram nanos) {
         byte[] value = new byte[VALUE_BYTES];
+        // The producers take turns.
+        MeasuredBroker.pause(interval.multipliedBy(turn).dividedBy(producers));
         for (long start = System.nanoTime(); start < end; ) {
             producer.beginTransaction();
             for (int record = 0; record < records; record++) {
@@ -129,7 +148,8 @@ public record Transactions(String name, int producers, int records, int partitio
             producer.commitTransaction();
             long now = System.nanoTime();
             nanos.recordValue(now - start);
-            start = now;
+            MeasuredBroker.pause(interval.minusNanos(now - start));
+            start = System.nanoTime();
         }
     }
 }
