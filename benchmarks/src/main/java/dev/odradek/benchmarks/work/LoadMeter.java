@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class LoadMeter {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(5);
-    private static final Duration JIT_WARM_UP = Duration.ofSeconds(2);
     // Limited to what the disk can absorb during the measured load's own warm-up.
     private static final long JIT_WARM_UP_BYTES_MAX = 250_000_000;
 
@@ -113,8 +112,8 @@ final class LoadMeter {
                 schedule == null ? new Histogram(1) : schedule.lateness());
     }
 
-    /// Runs a closed loop for a short time, with one request in flight per connection. At the
-    /// measured rate, a JVM would need a minute to compile its hot code.
+    /// Runs a closed loop with one request in flight per connection, until the compilers are idle.
+    /// At the measured rate, a JVM would need a minute to compile its hot code.
     ///
     /// @param clients clients that use this meter's loop and tally
     void warmUpJit(List<? extends LoadClient> clients) throws MeasurementRejectedException {
@@ -123,13 +122,20 @@ final class LoadMeter {
             client.repeat(true);
             client.send(start);
         }
-        while (System.nanoTime() - start < JIT_WARM_UP.toNanos()
-                && tally.counts().bytes() < JIT_WARM_UP_BYTES_MAX
-                && tally.errors() == null) {
-            MeasuredBroker.pause(POLL);
-        }
+        Settling.compile(broker, this::continueWarmUp);
         clients.forEach(client -> client.repeat(false));
         finish();
+    }
+
+    private boolean continueWarmUp(Duration length) {
+        long start = System.nanoTime();
+        while (tally.counts().bytes() < JIT_WARM_UP_BYTES_MAX && tally.errors() == null) {
+            if (System.nanoTime() - start >= length.toNanos()) {
+                return true;
+            }
+            MeasuredBroker.pause(POLL);
+        }
+        return false;
     }
 
     /// Waits for the outstanding responses of a stopped load, and until all consumers have caught

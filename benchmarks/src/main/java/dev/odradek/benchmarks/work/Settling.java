@@ -5,6 +5,7 @@ import dev.odradek.benchmarks.result.FigureUnit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /// An adaptive warm-up. The load runs window by window until JIT compilation has mostly finished
@@ -16,6 +17,8 @@ final class Settling {
 
     private static final int WINDOWS_MAX = 60;
     private static final int SHORT_WINDOW_DIVISOR = 3;
+    private static final Duration SATURATED_WINDOW = Duration.ofSeconds(2);
+    private static final int SATURATED_WINDOWS_MAX = 10;
     private static final double STEADY = 0.95;
     private static final double COMPILERS_SHARE_MAX = 0.1;
 
@@ -56,6 +59,20 @@ final class Settling {
                 "warm-up until CPU usage is steady",
                 FigureUnit.SECONDS,
                 costs.size() * window.toMillis() / 1e3);
+    }
+
+    /// Runs a saturating load until the compilers are mostly idle, for at most 20 seconds.
+    ///
+    /// @param load runs for the given time; returns false if it cannot continue
+    static void compile(MeasuredBroker broker, Predicate<Duration> load) {
+        for (long left = broker.pace().scaled(SATURATED_WINDOWS_MAX, 1); left > 0; left--) {
+            ProcessorTime before = broker.cpuTime();
+            boolean mayContinue = load.test(SATURATED_WINDOW);
+            ProcessorTime used = broker.cpuTime().minus(before);
+            if (!mayContinue || used.compilers() <= COMPILERS_SHARE_MAX * used.work()) {
+                return;
+            }
+        }
     }
 
     /// Compares the medians of the two spans, so that a brief disturbance does not affect the

@@ -41,8 +41,13 @@ public record Transactions(
             for (int id = 0; id < producers; id++) {
                 clients.add(producer(broker, name + "-" + id));
             }
-            new Transactions(name, producers, records, partitions)
-                    .commitAll(clients, topic, warmUp(broker), failures);
+            var backToBack = new Transactions(name, producers, records, partitions);
+            backToBack.commitAll(clients, topic, warmUp(broker), failures);
+            Settling.compile(
+                    broker,
+                    length ->
+                            backToBack.commitAll(clients, topic, length, failures).getTotalCount()
+                                    > 0);
             ProcessorTime before = broker.cpuTime();
             start = System.nanoTime();
             nanos = commitAll(clients, topic, broker.pace().measured(), failures);
