@@ -136,7 +136,7 @@ odradek_fetch_tools() {
 }
 
 odradek_create_caches() {
-  local home=$1 jdk=$2 node=false tool=false
+  local home=$1 jdk=$2 node=false tool=false traffic=(1)
   odradek_libraries "$home"
   [ -w "$broker_folder" ] && ! odradek_cache_is_valid "$broker_folder/odradek.aot" "$jdk" && node=true
   odradek_has_tools "$home" && [ -w "$tools_folder" ] && ! odradek_cache_is_valid "$tools_folder/tools.aot" "$jdk" && tool=true
@@ -149,28 +149,28 @@ odradek_create_caches() {
     fi
   fi
   if [ -t 1 ]; then printf 'Creating AOT caches for faster startup'; else echo "Creating AOT caches for faster startup"; fi
-  [ $node = true ] && odradek_train "$broker_folder/odradek.aot"
-  [ $tool = true ] && odradek_train "$tools_folder/tools.aot" "$home/bin/kafka-run-class.sh" \
-    "-XX:AOTCacheOutput=$tools_folder/tools.aot.new" dev.odradek.tools.ToolsTrainingRun
+  [ $tool = true ] && odradek_train "$tools_folder/tools.aot" dev.odradek.broker.training.TrainingRun 1 \
+    "$home/bin/kafka-run-class.sh" "-XX:AOTCacheOutput=$tools_folder/tools.aot.new" dev.odradek.tools.ToolsTrainingRun
+  # Kafka's clients come with its tools. Without them, the cache has the classes but no profiles.
+  odradek_has_tools "$home" && traffic=(2 "$home/bin/kafka-run-class.sh" dev.odradek.tools.TrainingClients)
+  [ $node = true ] && odradek_train "$broker_folder/odradek.aot" "-XX:AOTCacheOutput=$broker_folder/odradek.aot.new" \
+    dev.odradek.broker.training.TrainingRun "${traffic[@]}"
   [ -t 1 ] && printf '\r\033[K'
   [ "${3:-}" = locked ] || exec 8>&-
 }
 
-# Creates an AOT cache in a training run: a node starts in a temporary directory and serves typical client requests, or those
-# of a given command, which receives the node's address. The JVM records the loaded classes and method profiles, which halves
-# later startup times. The cache is optional, so a failure is only logged.
+# Creates the AOT cache $1 in a training run, in which a node serves typical requests from a temporary directory. The other
+# arguments are those of kafka-run-class.sh, and make one JVM write $1.new. The cache is optional, so a failure is only logged.
 odradek_train() {
-  local cache=$1 dir options=()
+  local cache=$1 dir
   shift
-  [ $# -gt 0 ] || options=("-XX:AOTCacheOutput=$cache.new")
   dir=$(mktemp -d) || return 0
   rm -f "$cache"
   # Train with the default JVM options, because the cache is valid for those. The run exits by itself.
   if (
     unset KAFKA_HEAP_OPTS KAFKA_JVM_PERFORMANCE_OPTS KAFKA_GC_LOG_OPTS KAFKA_JMX_OPTS JMX_PORT KAFKA_LOG4J_OPTS KAFKA_OPTS \
       CLASSPATH KAFKA_DEBUG JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-    LOG_DIR=$dir exec "$home/bin/kafka-run-class.sh" ${options[@]+"${options[@]}"} \
-      dev.odradek.broker.training.TrainingRun "$dir/data" "$@"
+    LOG_DIR=$dir exec "$home/bin/kafka-run-class.sh" "-Dodradek.training.directory=$dir" "$@"
   ) >"$dir/log" 2>&1 8>&- && [ -s "$cache.new" ]; then
     mv "$cache.new" "$cache"
   else
@@ -203,6 +203,8 @@ if [ "${BASH_SOURCE[0]}" = "$0" ]; then
   odradek_libraries "$base_dir"
   # Forget earlier failures, so that these caches are tried again.
   for cache in "$broker_folder/odradek.aot" "$tools_folder/tools.aot"; do [ -s "$cache" ] || rm -f "$cache" 2>/dev/null; done
+  # The node was trained without clients if the tools were downloaded later.
+  [ ! "$tools_folder/libraries.txt" -nt "$broker_folder/odradek.aot" ] || rm -f "$broker_folder/odradek.aot" 2>/dev/null
   # A copy of a build has no sources, and may have been made without the commands.
   class=
   [ ! -e "$base_dir/commands/pom.xml" ] || class=dev.odradek.broker.check.CheckTool

@@ -16,9 +16,17 @@ odradek_class_path "$run_class"
 jvm=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djdk.reflect.useNativeAccessorOnly=true)
 # The AOT cache already has method profiles, so the compiler thresholds are lowered. At a few hundred requests per second, the
 # defaults leave the request path only partly compiled for about 15 seconds.
-# C2 keeps its inlining limits. Lower ones would shorten its 20 s of compilation under load, but the code would need 4% more CPU.
 jvm+=(-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=100 -XX:Tier4CompileThreshold=1000)
 jvm+=(-XX:Tier4BackEdgeThreshold=8000)
+# With its default limits, C2 copies much of the request path into each of its callers. These halve its time, and cost a warm
+# node nothing measurable. Lower ones do.
+jvm+=(-XX:InlineSmallCode=500 -XX:FreqInlineSize=150)
+# The JVM would let a method that was rare in the training run 250 times longer before it optimizes it. These flags are
+# diagnostic, so a later JDK may reject them.
+odradek_jdk_workaround "$jdk"
+if [[ $jdk_version =~ ^25([^0-9]|$) ]]; then
+  jvm+=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1)
+fi
 # Return the memory that the compiler used at startup to the operating system. The interval is not 5 s, which would coincide
 # with the JVM's own release of that memory.
 jvm+=(-XX:TrimNativeHeapInterval=3000)
@@ -66,5 +74,8 @@ if [ "$main_class" = kafka.Kafka ]; then
 elif [ "$main_class" = dev.odradek.broker.mirror.cli.MirrorTool ]; then
   # A survivor space holds all batches in flight. If they were promoted, the heap would grow to its limit before any is freed.
   heap="-Xms48m -Xmn36m -Xmx256m -XX:SurvivorRatio=1 -XX:TargetSurvivorRatio=100"
+elif [[ $main_class == *.StorageTool || $main_class == *.OrphansTool ]]; then
+  # These commands end before C2 would pay off.
+  collector+=" -XX:TieredStopAtLevel=1"
 fi
 performance="$collector -XX:+ExitOnOutOfMemoryError -Djava.awt.headless=true"

@@ -43,6 +43,8 @@ odradek_subject() {
     -Xm[sx]* | -XX:MaxHeapSize=* | -XX:InitialHeapSize=* | -XX:MinHeapSize=* | -XX:SoftMaxHeapSize=* | \
       -XX:*RAMPercentage=* | -XX:MaxRAM=*) subject=heap ;;
     -Xmn* | -XX:NewSize=* | -XX:MaxNewSize=* | -XX:NewRatio=*) subject=young ;;
+    # It affects only the options that follow it.
+    -XX:[+-]UnlockDiagnosticVMOptions) subject= ;;
     -XX:AOT* | -XX:[+-]AOTClassLinking) subject=cache ;;
     -XX:[+-]*) subject=${1#-XX:?} ;;
     -XX:*) subject=${1#-XX:} subject=${subject%%=*} ;;

@@ -26,7 +26,7 @@ public final class ToolsTrainingRun {
         void main(String[] args) throws Exception;
     }
 
-    /// @param args the address of a node that has no topics yet
+    /// @param args the address of a new node
     public static void main(String[] args) throws Exception {
         String node = args[0];
         var status = new AtomicInteger();

@@ -1,7 +1,7 @@
-/// Speeds up the startup of Apache Kafka's own tools. They are run once in a single process, whose
-/// JVM records the classes that it loaded and linked. The tools themselves are Kafka's.
+/// Programs that use Apache Kafka's own tools and clients. Two of them are the training runs for
+/// the AOT caches of the tools and of a node.
 ///
-/// Owns no state, files or threads.
+/// Owns no state or files.
 @NullMarked
 package dev.odradek.tools;
 

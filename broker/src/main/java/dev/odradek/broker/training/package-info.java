@@ -1,11 +1,11 @@
 /// The training run: a short run of a node, performed once after the build. It covers startup, the
-/// requests that standard clients send, and shutdown. The JVM records what it loaded, linked and
-/// compiled in its ahead-of-time (AOT) cache, which speeds up the startup of later nodes. Nothing
-/// in this package runs in a production node.
+/// requests that standard clients send, replication, and shutdown. The JVM records what it loaded,
+/// linked and profiled in its ahead-of-time (AOT) cache. Later nodes then start faster, and compile
+/// their code without profiling it first. Nothing in this package runs in a production node.
 ///
-/// Files: only the given directory, which is used as a node's data directory.
+/// Files: only in the given directory.
 ///
-/// Threads: the main thread sends the traffic over blocking sockets.
+/// Threads: the main thread sends the built-in traffic over blocking sockets.
 @NullMarked
 package dev.odradek.broker.training;
 
