@@ -45,7 +45,7 @@ record Options(
                                result shows what the setting costs
               --short-warm-up  warms up the benchmark's own clients on one peer only, touches
                                3 GiB of memory before a workload instead of all free memory, and waits
-                               at most one minute for a broker's JIT compiler
+                               less for a broker's JIT compiler
             """;
     private static final int ROUNDS = 5;
     private static final List<String> DEFAULT_PEERS =

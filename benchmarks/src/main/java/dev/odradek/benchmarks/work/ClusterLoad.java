@@ -22,7 +22,7 @@ public record ClusterLoad(
         Map<String, String> configs)
         implements Workload {
     /// A longer measurement than usual, so that the p99 of a low rate has enough samples.
-    private static final int TIMES = 4;
+    private static final int TIMES = 3;
 
     /// @param percent the nodes' CPU usage, as a percentage of one processor
     record Cost(double percent, double p99) {}
@@ -38,8 +38,7 @@ public record ClusterLoad(
     }
 
     Cost measure(MeasuredBroker broker) throws MeasurementRejectedException {
-        Topic topic = broker.createForLoad(name, partitions);
-        broker.configure(topic, configs);
+        Topic topic = createTopic(broker);
         try (var traffic = startTraffic(broker)) {
             Settling.settle(broker, name, length -> traffic.send(perSecond, length));
             var _ = traffic.drain();
@@ -67,6 +66,13 @@ public record ClusterLoad(
         } finally {
             broker.delete(topic);
         }
+    }
+
+    Topic createTopic(MeasuredBroker broker) {
+        long bytesPerMinute = 60L * perSecond * records.valueBytes() * Replicated.NODES;
+        Topic topic = broker.createForLoad(name, partitions, bytesPerMinute);
+        broker.configure(topic, configs);
+        return topic;
     }
 
     /// Starts the clients on the load's topic, which must exist.

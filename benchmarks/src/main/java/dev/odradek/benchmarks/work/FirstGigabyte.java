@@ -18,7 +18,7 @@ public record FirstGigabyte(
         String name, PacedProducer.Records records, int perSecond, int partitions)
         implements Workload {
     private static final int COLD_PASSES = 3;
-    private static final int WARM_PASSES = 5;
+    private static final int WARM_PASSES = 4;
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
 
     @Override

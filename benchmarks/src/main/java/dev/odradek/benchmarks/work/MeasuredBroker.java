@@ -51,6 +51,7 @@ public final class MeasuredBroker implements AutoCloseable {
     private final List<Node> nodes;
     private final List<BrokerProcess> processes;
     private final Admin admin;
+    private final long createdNanos = System.nanoTime();
     private Map<String, String> clientSettings;
 
     /// @param node a running node
@@ -108,6 +109,11 @@ public final class MeasuredBroker implements AutoCloseable {
                 .map(BrokerProcess::cpuTime)
                 .reduce(ProcessorTime::plus)
                 .orElseThrow();
+    }
+
+    /// Returns the time for which the nodes have been available to workloads.
+    Duration age() {
+        return Duration.ofNanos(System.nanoTime() - createdNanos);
     }
 
     /// Returns the total resident set of all nodes.
@@ -177,8 +183,13 @@ public final class MeasuredBroker implements AutoCloseable {
 
     /// Prepares the page cache (see [PageCacheFiller]) and creates a topic for a heavy write load.
     Topic createForLoad(String name, int partitions) {
+        return createForLoad(name, partitions, SHORT_WARM_UP_BYTES);
+    }
+
+    /// @param bytes how much memory a short warm-up touches
+    Topic createForLoad(String name, int partitions, long bytes) {
         if (pace.shortWarmUp()) {
-            PageCacheFiller.touch(Home.work(), pace.scaled(SHORT_WARM_UP_BYTES, 0));
+            PageCacheFiller.touch(Home.work(), pace.scaled(bytes, 0));
         } else {
             PageCacheFiller.fill(Home.work());
         }

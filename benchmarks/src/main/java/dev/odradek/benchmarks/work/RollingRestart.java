@@ -23,7 +23,7 @@ import org.apache.kafka.common.ElectionType;
 /// a slow restart cover the same number of records.
 public record RollingRestart(ClusterLoad load) implements Stage {
     private static final String FIRST_MINUTE = "first-minute";
-    private static final Duration SLOT = Duration.ofSeconds(15);
+    private static final Duration SLOT = Duration.ofSeconds(12);
     private static final Duration STEP = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -49,7 +49,7 @@ public record RollingRestart(ClusterLoad load) implements Stage {
         try (Cluster cluster = peer.cluster("bench-" + peer.key(), shape, Map.of(), port -> port);
                 var broker = new MeasuredBroker(peer, round, pace, findings, cluster.start())) {
             broker.clientSettings(Map.of("bootstrap.servers", cluster.bootstrap()));
-            Topic topic = broker.createForLoad(name(), load.partitions());
+            Topic topic = load.createTopic(broker);
             try (StockTraffic traffic = load.startTraffic(broker)) {
                 measureFirstMinute(broker, traffic);
                 progress.stepStarted(name());

@@ -16,6 +16,7 @@ final class Settling {
     private static final int SPAN = 4;
 
     private static final int WINDOWS_MAX = 60;
+    private static final int SHORT_WINDOWS_MAX = 20;
     private static final int SHORT_WINDOW_DIVISOR = 3;
     private static final Duration SATURATED_WINDOW = Duration.ofSeconds(2);
     private static final int SATURATED_WINDOWS_MAX = 10;
@@ -38,13 +39,19 @@ final class Settling {
         }
     }
 
-    /// Runs the load until the broker has settled, and records how long that took. A window lasts
-    /// the standard warm-up, or a third of it with a short one.
+    /// Runs the load until the broker has settled, and records how long that took. That is at most
+    /// three minutes. A short warm-up takes at most 20 seconds, or the nodes' first minute.
     static <E extends Exception> void settle(MeasuredBroker broker, String work, Load<E> load)
             throws E {
         Pace pace = broker.pace();
         Duration window = pace.warmUp().dividedBy(pace.shortWarmUp() ? SHORT_WINDOW_DIVISOR : 1);
-        long windowsMax = pace.scaled(WINDOWS_MAX, 1);
+        long windowsOfNewNodes = WINDOWS_MAX - broker.age().dividedBy(window);
+        long windowsMax =
+                pace.scaled(
+                        pace.shortWarmUp()
+                                ? Math.max(SHORT_WINDOWS_MAX, windowsOfNewNodes)
+                                : WINDOWS_MAX,
+                        1);
         List<Cost> costs = new ArrayList<>();
         ProcessorTime before = broker.cpuTime();
         while (costs.size() < windowsMax && !isSettled(costs)) {
