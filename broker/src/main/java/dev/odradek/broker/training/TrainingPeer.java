@@ -47,7 +47,7 @@ public final class TrainingPeer {
     ///
     /// @param args those of `kafka-server-start.sh`
     public static void main(String[] args) throws IOException {
-        Thread.ofPlatform().name("start").start(() -> Kafka.main(args));
+        Kafka.main(args);
         System.in.transferTo(OutputStream.nullOutputStream());
         Runtime.getRuntime().halt(1);
     }

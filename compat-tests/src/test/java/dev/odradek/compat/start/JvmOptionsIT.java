@@ -109,6 +109,14 @@ class JvmOptionsIT {
                 .contains(collector, flag);
     }
 
+    /// Some defaults are diagnostic options, which must follow the one that unlocks them.
+    @Test
+    void userMayUnlockDiagnosticOptionsToo() {
+        String options = "-XX:+UnlockDiagnosticVMOptions -XX:+DebugNonSafepoints";
+
+        assertThat(flags(NODE, Map.of("KAFKA_OPTS", options))).contains("-XX:+DebugNonSafepoints");
+    }
+
     /// The JVM reads this variable before its command line, so the order of options alone cannot
     /// give it precedence.
     @Test

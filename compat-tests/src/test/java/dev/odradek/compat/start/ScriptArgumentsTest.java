@@ -112,6 +112,22 @@ class ScriptArgumentsTest {
     }
 
     @Test
+    void nodeIsTrainedAgainOnceKafkasClientsAreDownloaded() throws IOException {
+        Child.Ended ended =
+                run(
+                        """
+                        mkdir -p broker/target tools/target && touch -t 202001010000 broker/target/odradek-broker-1.jar
+                        bin/odradek-build.sh >/dev/null
+                        echo trained >broker/target/odradek.aot && touch -t 202101010000 broker/target/odradek.aot
+                        echo "before: $(bin/odradek-build.sh)."
+                        touch tools/target/libraries.txt
+                        echo "after: $(bin/odradek-build.sh)"
+                        """);
+
+        assertThat(ended.out()).containsSubsequence("before: .", "after: Creating AOT caches");
+    }
+
+    @Test
     void failedTrainingIsReportedAndRepeated() throws IOException {
         Child.Ended ended =
                 run(
