@@ -178,7 +178,7 @@ public enum Exemption {
 
     TRANSACTIONS_SHARE_AN_EPOCH(
             "TransactionsWhole, AbortedRecordsUnread, CommittedRecordsRead, NoNeedlessAbort",
-            "A transaction without epoch bumps that has lost a marker or its coordinator's state, or whose epoch was assigned again; with epoch bumps, two incomplete ones with one epoch, or one with a reassigned epoch whose coordinator has lost it too",
+            "A transaction without epoch bumps that has lost a marker or its coordinator's state, or whose epoch was assigned again; with epoch bumps, two incomplete ones with one epoch",
             "Without a common clock, nothing tells the transactions of one epoch apart"),
 
     HANGING_TRANSACTION_GIVEN_UP(

@@ -158,7 +158,7 @@ public final class Transaction {
     /// Whether the marker of another transaction may decide this one.
     boolean mayShareEpoch() {
         return owner.hasEpochPerTransaction()
-                ? hasTwin || (isEpochReused && isInterrupted)
+                ? hasTwin
                 : isEpochReused || isInterrupted || markerLostMs != NEVER;
     }
 
