@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 public final class SeedSweep {
     private static final Duration SEED_LIMIT = Duration.ofMinutes(5);
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(5);
 
     private final boolean continuesAfterFailure = Boolean.getBoolean("all");
     private final long startNanos = System.nanoTime();
@@ -29,7 +30,10 @@ public final class SeedSweep {
     private final Duration seedLimit;
     private final Map<Thread, RunningSeed> running = new ConcurrentHashMap<>();
 
-    private record RunningSeed(long seed, long startNanos) {}
+    // Counted in polls, so that it stands still while the process is suspended.
+    private volatile long watchedNanos;
+
+    private record RunningSeed(long seed, long sinceWatchedNanos) {}
 
     /// @param extent a number of seeds such as `1000`, or a duration such as `90s`, `10m` or `2h`,
     ///   after which no further seed is started
@@ -52,7 +56,7 @@ public final class SeedSweep {
         return run(simulation, command, List::of);
     }
 
-    /// Prints each failure, and then a summary.
+    /// Prints each failure, the progress every five minutes, and then a summary.
     ///
     /// @param simulation runs one seed, and throws if it fails
     /// @param command returns the command that repeats a seed
@@ -67,20 +71,32 @@ public final class SeedSweep {
             workers.add(Thread.ofPlatform().daemon().start(() -> work(simulation, command)));
         }
         while (!workers.isEmpty()) {
-            var _ = workers.getFirst().join(POLL);
+            if (!workers.getFirst().join(POLL)) {
+                onPoll();
+            }
             workers.removeIf(worker -> !worker.isAlive() || abandonIfStuck(worker));
         }
         if (finished.get() > 1 && (continuesAfterFailure || failures.get() == 0)) {
             exemptions.lines().forEach(System.out::println);
             report.get().forEach(System.out::println);
         }
-        System.out.printf(
-                "Seeds %d to %d, %d ms of CPU time each: %s%n",
-                first,
-                first + finished.get() - 1,
-                cpuTime().toMillis() / Math.max(1, finished.get()),
-                failures.get() == 0 ? "no violation" : failures.get() + " failed");
+        System.out.printf("Seeds %d to %d, %s%n", first, first + finished.get() - 1, result());
         return failures.get() == 0;
+    }
+
+    private void onPoll() {
+        long nanos = watchedNanos + POLL.toNanos();
+        watchedNanos = nanos;
+        if (nanos % PROGRESS_INTERVAL.toNanos() == 0) {
+            System.out.printf("So far %d seeds, %s%n", finished.get(), result());
+        }
+    }
+
+    private String result() {
+        return "%d ms of CPU time each: %s"
+                .formatted(
+                        cpuTime().toMillis() / Math.max(1, finished.get()),
+                        failures.get() == 0 ? "no violation" : failures.get() + " failed");
     }
 
     /// Includes the compiler and the collector.
@@ -91,7 +107,7 @@ public final class SeedSweep {
     /// Fails a seed that does not end. Its thread cannot be stopped, and runs until the JVM exits.
     private boolean abandonIfStuck(Thread worker) {
         RunningSeed current = running.get(worker);
-        if (current == null || System.nanoTime() - current.startNanos < seedLimit.toNanos()) {
+        if (current == null || watchedNanos - current.sinceWatchedNanos < seedLimit.toNanos()) {
             return false;
         }
         var failure = new TimeoutException("still running after " + seedLimit.toSeconds() + " s");
@@ -120,7 +136,7 @@ public final class SeedSweep {
     }
 
     private void runWatched(LongConsumer simulation, long seed) {
-        running.put(Thread.currentThread(), new RunningSeed(seed, System.nanoTime()));
+        running.put(Thread.currentThread(), new RunningSeed(seed, watchedNanos));
         try {
             exemptions.run(() -> simulation.accept(seed));
         } finally {
