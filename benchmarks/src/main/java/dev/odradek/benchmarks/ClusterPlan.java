@@ -73,20 +73,22 @@ final class ClusterPlan {
     static List<Goal> goals() {
         Stream<Goal> ofEveryLoad =
                 Stream.concat(
-                                clusterLoads().stream()
-                                        .filter(load -> !(load instanceof PartitionScaling))
-                                        .map(Workload::name),
+                                clusterLoads().stream().map(load -> load.parts().getLast()),
                                 Stream.of("cluster-secured", "first-minute"))
                         .map(load -> new Goal(load + ": CPU", load + "/cpu", 0.7));
         Stream<Goal> others =
                 Stream.of(
                         new Goal("a light load: CPU", "cluster-sparse-12/cpu", 0.33),
+                        new Goal("large records: CPU", "cluster-bulk/cpu", 0.33),
+                        new Goal("large records: end-to-end p99", "cluster-bulk/p99", 0.6),
+                        new Goal(
+                                "keyed records into 600 partitions: CPU", "cluster-keyed/cpu", 0.2),
                         Goal.atMost(
                                 "6,000 partitions against 12: CPU",
                                 "cluster-sparse/cpu-factor",
                                 1.3),
                         Goal.atMost(
-                                "6,000 partitions against 12: p99", "cluster-sparse/p99-factor", 3),
+                                "6,000 partitions against 12: p99", "cluster-sparse/p99-factor", 2),
                         new Goal("a rolling restart: p99", "rolling-restart/p99", 0.2),
                         new Goal(
                                 "the first GB after a start: CPU, including JIT",

@@ -2,7 +2,6 @@ package dev.odradek.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.benchmarks.result.Goal;
 import dev.odradek.benchmarks.work.Stage;
 import java.util.HashSet;
 import java.util.Set;
@@ -17,12 +16,7 @@ class BenchmarkPlanTest {
         }
 
         assertThat(BenchmarkPlan.goals())
-                .allSatisfy(goal -> assertThat(parts).contains(workloadOf(goal)));
-    }
-
-    /// Removes the partition count that `PartitionScaling` appends to its name.
-    private static String workloadOf(Goal goal) {
-        return goal.figure().split("/", -1)[0].replaceFirst("(?<=-sparse)-[0-9]+$", "");
+                .allSatisfy(goal -> assertThat(parts).contains(goal.figure().split("/", -1)[0]));
     }
 
     @Test

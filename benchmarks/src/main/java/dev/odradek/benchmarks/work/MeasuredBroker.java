@@ -269,19 +269,21 @@ public final class MeasuredBroker implements AutoCloseable {
 
     /// Changes a cluster-wide broker config.
     void configure(ConfigEntry entry, AlterConfigOp.OpType type) {
-        var all = new ConfigResource(ConfigResource.Type.BROKER, "");
-        get(
-                admin.incrementalAlterConfigs(Map.of(all, List.of(new AlterConfigOp(entry, type))))
-                        .all());
+        alter(
+                new ConfigResource(ConfigResource.Type.BROKER, ""),
+                List.of(new AlterConfigOp(entry, type)));
     }
 
     void configure(Topic topic, Map<String, String> configs) {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
         List<AlterConfigOp> changes =
                 configs.entrySet().stream()
                         .map(each -> new ConfigEntry(each.getKey(), each.getValue()))
                         .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
                         .toList();
+        alter(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), changes);
+    }
+
+    private void alter(ConfigResource resource, List<AlterConfigOp> changes) {
         get(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
     }
 

@@ -1,6 +1,7 @@
 package dev.odradek.benchmarks.work;
 
 import dev.odradek.benchmarks.result.FigureUnit;
+import java.util.List;
 
 /// Runs a load on few and then on many partitions, and compares the two. Each has its own name, so
 /// the first keeps its figures if the second is rejected.
@@ -8,6 +9,11 @@ public record PartitionScaling(ClusterLoad load, int manyPartitions) implements 
     @Override
     public String name() {
         return load.name();
+    }
+
+    @Override
+    public List<String> parts() {
+        return List.of(name(), load.withPartitions(load.partitions()).name());
     }
 
     @Override

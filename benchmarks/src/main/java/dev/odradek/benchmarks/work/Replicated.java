@@ -21,7 +21,7 @@ public record Replicated(String name, List<Workload> workloads, Duration delay) 
 
     @Override
     public List<String> parts() {
-        return workloads.stream().map(Workload::name).toList();
+        return workloads.stream().flatMap(work -> work.parts().stream()).toList();
     }
 
     @Override

@@ -7,14 +7,10 @@ import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.store.AivenPlugin;
 import dev.odradek.compat.store.S3Proxy;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 
 /// A started node with tiered storage in an S3 server of its own. Apache Kafka runs Aiven's plug-in
 /// with its chunk cache and prefetching.
@@ -51,18 +47,6 @@ record TieredNode(S3Proxy store, Node node) implements AutoCloseable {
             store.close();
             throw e;
         }
-    }
-
-    static void configure(MeasuredBroker broker, Topic topic, Map<String, String> configs) {
-        List<AlterConfigOp> changes =
-                configs.entrySet().stream()
-                        .map(each ->
-                                new AlterConfigOp(
-                                        new ConfigEntry(each.getKey(), each.getValue()),
-                                        AlterConfigOp.OpType.SET))
-                        .toList();
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
-        MeasuredBroker.get(broker.admin().incrementalAlterConfigs(Map.of(resource, changes)).all());
     }
 
     /// Waits until all records of the topic are only in the remote tier. Local retention rolls the

@@ -54,8 +54,7 @@ public record TieredRestart(String name, Producers writers, int segments) implem
                                 topic,
                                 writers,
                                 (long) PARTITIONS * perPartition * BYTES_PER_SEGMENT);
-                TieredNode.configure(
-                        broker,
+                broker.configure(
                         topic,
                         Map.of("remote.storage.enable", "true", "remote.log.copy.disable", "true"));
                 recordSegments(node, topic, perPartition);
@@ -63,7 +62,7 @@ public record TieredRestart(String name, Producers writers, int segments) implem
             // A new leader resumes copying behind the recorded segments.
             node.stop().start(peer.kind());
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
-                TieredNode.configure(broker, topic, TieredNode.REMOTE_ONLY);
+                broker.configure(topic, TieredNode.REMOTE_ONLY);
                 TieredNode.awaitRemoteOnly(broker, topic);
             }
             node.stop();

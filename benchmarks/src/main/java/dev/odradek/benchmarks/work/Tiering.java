@@ -57,7 +57,7 @@ public record Tiering(String name, Producers writers, int partitions, long bytes
         String work = name + "-copy";
         long requests = store.requests();
         ProcessorTime before = broker.cpuTime();
-        TieredNode.configure(broker, backlog, TieredNode.REMOTE_ONLY);
+        broker.configure(backlog, TieredNode.REMOTE_ONLY);
         TieredNode.awaitRemoteOnly(broker, backlog);
         ProcessorTime used = broker.cpuTime().minus(before);
         double copied = store.sizeBytes();
