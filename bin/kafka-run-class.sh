@@ -75,6 +75,7 @@ odradek_user_options ${KAFKA_HEAP_OPTS:-} ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${KAFK
 shift "$leading_options"
 
 # Both scripts set class_path and the default options: heap, performance and the array jvm.
+odradek_jdk_workaround "$jdk"
 if [ $program = node ]; then . "$base_dir/bin/odradek-node.sh"; else . "$base_dir/bin/odradek-tool.sh"; fi
 # The user's jars come last: plug-ins and agents in libs/ of a package, then CLASSPATH. A Connect worker loads the file
 # connectors from its plugin.path.
@@ -108,7 +109,6 @@ fi
 # As in Kafka, each of these variables replaces its defaults as a whole. The default sizes only make sense together.
 odradek_uses_default_heap || heap=
 [ -z "${KAFKA_JVM_PERFORMANCE_OPTS:-}" ] || performance=
-odradek_jdk_workaround "$jdk"
 # shellcheck disable=SC2086
 odradek_default_options $workaround $heap $performance "${jvm[@]}" -Dkafka.logs.dir="$LOG_DIR"
 set -- "$jdk/bin/java" "${default_options[@]}" -cp "$class_path" "${user_options[@]}" "$@"

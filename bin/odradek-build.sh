@@ -136,7 +136,7 @@ odradek_fetch_tools() {
 }
 
 odradek_create_caches() {
-  local home=$1 jdk=$2 node=false tool=false traffic=(1)
+  local home=$1 jdk=$2 node=false tool=false
   odradek_libraries "$home"
   [ -w "$broker_folder" ] && ! odradek_cache_is_valid "$broker_folder/odradek.aot" "$jdk" && node=true
   odradek_has_tools "$home" && [ -w "$tools_folder" ] && ! odradek_cache_is_valid "$tools_folder/tools.aot" "$jdk" && tool=true
@@ -149,22 +149,36 @@ odradek_create_caches() {
     fi
   fi
   if [ -t 1 ]; then printf 'Creating AOT caches for faster startup'; else echo "Creating AOT caches for faster startup"; fi
-  [ $tool = true ] && odradek_train "$tools_folder/tools.aot" dev.odradek.broker.training.TrainingRun 1 \
-    "$home/bin/kafka-run-class.sh" "-XX:AOTCacheOutput=$tools_folder/tools.aot.new" dev.odradek.tools.ToolsTrainingRun
-  # Kafka's clients come with its tools. Without them, the cache has the classes but no profiles.
-  odradek_has_tools "$home" && traffic=(2 "$home/bin/kafka-run-class.sh" dev.odradek.tools.TrainingClients)
-  [ $node = true ] && odradek_train "$broker_folder/odradek.aot" "-XX:AOTCacheOutput=$broker_folder/odradek.aot.new" \
-    dev.odradek.broker.training.TrainingRun "${traffic[@]}"
+  if [ $tool = true ]; then odradek_train_tools || odradek_do_without "$tools_folder/tools.aot"; fi
+  if [ $node = true ]; then odradek_train_node || odradek_do_without "$broker_folder/odradek.aot"; fi
   [ -t 1 ] && printf '\r\033[K'
   [ "${3:-}" = locked ] || exec 8>&-
 }
 
+odradek_train_tools() {
+  odradek_train "$tools_folder/tools.aot" dev.odradek.broker.training.TrainingRun 1 \
+    "$home/bin/kafka-run-class.sh" "-XX:AOTCacheOutput=$tools_folder/tools.aot.new" dev.odradek.tools.ToolsTrainingRun
+}
+
+# Kafka's clients come with its tools. Without them, the cache has the classes but no profiles.
+odradek_train_node() {
+  local cache=$broker_folder/odradek.aot
+  set -- "$cache" "-XX:AOTCacheOutput=$cache.new" dev.odradek.broker.training.TrainingRun
+  odradek_has_tools "$home" || { odradek_train "$@" 1; return; }
+  odradek_train "$@" 2 "$home/bin/kafka-run-class.sh" dev.odradek.tools.TrainingClients && return 0
+  odradek_train "$@" 1 || return 1
+  odradek_training_failed "Failed to train the AOT cache $cache with clients, so a new node will need more CPU"
+  # The next run of this script replaces a cache that is older than the tools.
+  touch "$tools_folder/libraries.txt" 2>/dev/null
+  return 0
+}
+
 # Creates the AOT cache $1 in a training run, in which a node serves typical requests from a temporary directory. The other
-# arguments are those of kafka-run-class.sh, and make one JVM write $1.new. The cache is optional, so a failure is only logged.
+# arguments are those of kafka-run-class.sh, and make one JVM write $1.new. On failure, logs the output and returns 1.
 odradek_train() {
-  local cache=$1 dir
+  local cache=$1 dir status=0
   shift
-  dir=$(mktemp -d) || return 0
+  dir=$(mktemp -d) || return 1
   rm -f "$cache"
   # Train with the default JVM options, because the cache is valid for those. The run exits by itself.
   if (
@@ -174,15 +188,23 @@ odradek_train() {
   ) >"$dir/log" 2>&1 8>&- && [ -s "$cache.new" ]; then
     mv "$cache.new" "$cache"
   else
-    { echo "Failed to create the AOT cache, so startup will be slower. Output of the training run:"; cat "$dir/log"; } >>"$build_folder/build.log"
-    [ -t 1 ] && printf '\r\033[K'
-    echo "Failed to create the AOT cache $cache, so startup will be slower; see $build_folder/build.log, and run $home/bin/odradek-build.sh again"
-    # An empty cache file prevents a new attempt at every start.
-    : >"$cache"
+    { echo "A training run for $cache failed. Its output:"; cat "$dir/log"; } >>"$build_folder/build.log"
+    status=1
   fi
   cat "$jdk/release" >"$cache.java" 2>/dev/null
   rm -rf "$dir" "$cache.new" "$cache.new.config"
-  return 0
+  return $status
+}
+
+# The cache $1 is optional. An empty file prevents a new attempt at every start.
+odradek_do_without() {
+  odradek_training_failed "Failed to create the AOT cache $1, so startup will be slower"
+  : >"$1"
+}
+
+odradek_training_failed() {
+  [ -t 1 ] && printf '\r\033[K'
+  echo "$1; see $build_folder/build.log, and run $home/bin/odradek-build.sh again"
 }
 
 if [ "${BASH_SOURCE[0]}" = "$0" ]; then

@@ -23,7 +23,6 @@ jvm+=(-XX:Tier4BackEdgeThreshold=8000)
 jvm+=(-XX:InlineSmallCode=500 -XX:FreqInlineSize=150)
 # The JVM would let a method that was rare in the training run 250 times longer before it optimizes it. These flags are
 # diagnostic, so a later JDK may reject them.
-odradek_jdk_workaround "$jdk"
 if [[ $jdk_version =~ ^25([^0-9]|$) ]]; then
   jvm+=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1)
 fi

@@ -154,6 +154,7 @@ if begin_layer odradek "$jars $scripts $modules $(cat "$jdk/release") $libraries
   for cache in broker/odradek tools/tools; do
     [ -s "$tree/libs/$cache.aot" ] || { cat "$tree/libs/build.log"; exit 1; }
   done
+  ! grep -s -A 40 '^A training run for' "$tree/libs/build.log" || exit 1
   cp -R package/image/etc/{kafka,confluent} "$root/etc"
   install package/image/usr/bin/* "$root/usr/bin"
   ln -s cub "$root/usr/bin/ub"

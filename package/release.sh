@@ -40,6 +40,7 @@ git -C "$sources" archive HEAD | tar -x -C "$work/sources"
   for cache in broker/odradek.aot tools/tools.aot; do
     [ -s "$home/libs/$cache" ] || { tail -n 40 "$home/libs/build.log" >&2 || true; fail "the training run for $cache failed. Try again on an idle machine"; }
   done
+  ! grep -s -A 40 '^A training run for' "$home/libs/build.log" >&2 || fail "the node's training with clients failed. Try again on an idle machine"
   read -r version _ <"$home/VERSION"
   mv target/maven package/target/odradek-*.tgz package/target/odradek_*.deb "$work/release"
   cp target/bom.json "$work/release/odradek-$version.cdx.json"

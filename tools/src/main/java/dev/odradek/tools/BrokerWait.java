@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -25,8 +27,18 @@ public final class BrokerWait {
     ///   properties file and the security protocol. The last three may be empty
     public static void main(String[] args) throws InterruptedException {
         int expected = Integer.parseInt(args[0]);
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.parseLong(args[1]));
-        Properties settings = settings(args[2], args[3], args[4]);
+        var timeout = Duration.ofSeconds(Long.parseLong(args[1]));
+        try {
+            await(expected, timeout, settings(args[2], args[3], args[4]));
+        } catch (TimeoutException e) {
+            fail(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// @param settings those of an admin client
+    static void await(int expected, Duration timeout, Properties settings)
+            throws InterruptedException, TimeoutException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         String problem;
         do {
             long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
@@ -45,7 +57,9 @@ public final class BrokerWait {
             }
             Thread.sleep(RETRY_MS);
         } while (System.nanoTime() - deadlineNanos < 0);
-        fail("Expected %d brokers within %s s: %s".formatted(expected, args[1], problem));
+        throw new TimeoutException(
+                "Expected %d brokers within %d s: %s"
+                        .formatted(expected, timeout.toSeconds(), problem));
     }
 
     /// The JAAS parsers quote the unexpected word, which may be the rest of a password.

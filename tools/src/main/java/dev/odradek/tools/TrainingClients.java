@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -44,6 +45,18 @@ public final class TrainingClients {
     /// The records that a producer sends before it waits for their acknowledgement, and pauses.
     private record Burst(String topic, int records, int valueBytes, long pauseMs) {}
 
+    /// A client that runs until the end of the training.
+    private interface Client {
+        void run() throws ExecutionException, InterruptedException;
+
+        default Callable<Client> asTask() {
+            return () -> {
+                run();
+                return this;
+            };
+        }
+    }
+
     private TrainingClients(String address) {
         this.address = address;
     }
@@ -64,14 +77,10 @@ public final class TrainingClients {
 
     private static void createTopics(String address)
             throws ExecutionException, InterruptedException, TimeoutException {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", address))) {
-            long deadline = System.nanoTime() + STARTUP_MAX.toNanos();
-            while (admin.describeCluster().nodes().get().size() < BROKERS) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new TimeoutException("the second broker did not start");
-                }
-                Thread.sleep(POLL);
-            }
+        var settings = new Properties();
+        settings.setProperty("bootstrap.servers", address);
+        BrokerWait.await(BROKERS, STARTUP_MAX, settings);
+        try (var admin = Admin.create(settings)) {
             List<NewTopic> topics = new ArrayList<>();
             TOPICS.forEach(name -> topics.add(new NewTopic(name, PARTITIONS, (short) BROKERS)));
             topics.add(new NewTopic(UNREPLICATED, 2 * PARTITIONS, (short) 1));
@@ -80,7 +89,7 @@ public final class TrainingClients {
     }
 
     private void run() throws ExecutionException, InterruptedException {
-        List<Callable<Long>> clients =
+        List<Client> clients =
                 List.of(
                         () -> produce(new Burst("small", 3, 100, 2), Map.of("linger.ms", 0)),
                         () -> produce(new Burst("large", 100, 1000, 40), Map.of()),
@@ -104,24 +113,24 @@ public final class TrainingClients {
                                                 "fetch.min.bytes",
                                                 100_000)));
         try (var threads = Executors.newCachedThreadPool()) {
-            for (Future<Long> client : threads.invokeAll(clients)) {
+            for (Future<Client> client :
+                    threads.invokeAll(clients.stream().map(Client::asTask).toList())) {
                 client.get();
             }
         }
     }
 
-    /// @return the number of records
-    private long produce(Burst burst, Map<String, Object> own)
+    private void produce(Burst burst, Map<String, Object> own)
             throws ExecutionException, InterruptedException {
         boolean isTransactional = own.containsKey("transactional.id");
-        long count = 0;
         try (var producer =
                 new KafkaProducer<>(
                         settings(own), new ByteArraySerializer(), new ByteArraySerializer())) {
             if (isTransactional) {
                 producer.initTransactions();
             }
-            for (var random = new Random(1); isRunning(); count += burst.records()) {
+            var random = new Random(1);
+            while (isRunning()) {
                 if (isTransactional) {
                     producer.beginTransaction();
                 }
@@ -132,7 +141,6 @@ public final class TrainingClients {
                 Thread.sleep(burst.pauseMs());
             }
         }
-        return count;
     }
 
     private static void send(KafkaProducer<byte[], byte[]> producer, Burst burst, Random random)
@@ -152,29 +160,23 @@ public final class TrainingClients {
         return new ProducerRecord<>(burst.topic(), key, new byte[burst.valueBytes()]);
     }
 
-    /// @return the number of records
-    private long consume(String protocol, Map<String, Object> own) {
+    private void consume(String protocol, Map<String, Object> own) {
         Map<String, Object> settings = settings(own);
         settings.put("group.protocol", protocol);
         settings.put("group.id", protocol);
         settings.put("auto.offset.reset", "earliest");
-        long count = 0;
         try (var consumer =
                 new KafkaConsumer<>(
                         settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.subscribe(TOPICS);
             while (isRunning()) {
-                count += consumer.poll(POLL).count();
+                consumer.poll(POLL);
             }
         }
-        return count;
     }
 
     /// Reads a backlog again and again.
-    ///
-    /// @return the number of records
-    private long catchUp() throws InterruptedException {
-        long count = 0;
+    private void catchUp() throws InterruptedException {
         try (var consumer =
                 new KafkaConsumer<>(
                         settings(Map.of()),
@@ -188,12 +190,11 @@ public final class TrainingClients {
             while (isRunning()) {
                 consumer.seekToBeginning(partitions);
                 for (int polls = 0; polls < BACKLOG_POLLS && isRunning(); polls++) {
-                    count += consumer.poll(POLL).count();
+                    consumer.poll(POLL);
                 }
                 Thread.sleep(POLL);
             }
         }
-        return count;
     }
 
     private Map<String, Object> settings(Map<String, Object> own) {

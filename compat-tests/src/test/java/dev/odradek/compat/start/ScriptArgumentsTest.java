@@ -128,6 +128,26 @@ class ScriptArgumentsTest {
     }
 
     @Test
+    void nodeIsTrainedWithoutClientsIfTheyFail() throws IOException {
+        Child.Ended ended =
+                run(
+                        """
+                        mkdir -p broker/target tools/target && rm pom.xml
+                        touch -t 202001010000 broker/target/odradek-broker-1.jar tools/target/libraries.txt
+                        cat >bin/kafka-run-class.sh <<'END'
+                        #!/bin/sh
+                        case $* in *TrainingClients) exit 1 ;; esac
+                        for each; do case $each in -XX:AOTCacheOutput=*) echo trained >"${each#*=}" ;; esac; done
+                        END
+                        bin/odradek-build.sh && cat broker/target/odradek.aot
+                        """);
+
+        assertThat(ended.out())
+                .containsSubsequence("with clients, so a new node will need more CPU", "trained\n")
+                .doesNotContain("startup will be slower");
+    }
+
+    @Test
     void failedTrainingIsReportedAndRepeated() throws IOException {
         Child.Ended ended =
                 run(
