@@ -60,6 +60,15 @@ class MonitoringFilesTest {
         promtool("check", "rules", file.toString());
     }
 
+    /// Grafana's window for a rate is four times a query's minimum step, or one minute without one.
+    @Test
+    void ratesHaveSeveralSamplesAtOneScrapePerMinute() throws IOException {
+        assertThat(Dashboard.read().json().findParents("expr"))
+                .filteredOn(target -> target.required("expr").asText().contains("$__rate_interval"))
+                .isNotEmpty()
+                .allSatisfy(target -> assertThat(target.path("interval").asText()).isEqualTo("1m"));
+    }
+
     @Test
     void panelsHaveUnitsAndUseTheSelectedDataSource() throws IOException {
         assertThat(Dashboard.read().panels())
