@@ -104,6 +104,7 @@ final class RemoteStoreCheck {
         ProbeObject object = store.probeObject(environment.randomId());
         StoreException write = attempt(object::write);
         StoreException read = write == null ? attempt(object::read) : null;
+        StoreException list = write == null && read == null ? attempt(object::find) : null;
         // Even a failed write may have created the object.
         StoreException delete = attempt(object::delete);
         String cleanup = ". Delete the test object " + object.name() + " if it remains";
@@ -118,10 +119,13 @@ final class RemoteStoreCheck {
         if (read != null) {
             warn("read from", read, "cannot verify or serve remote segments", "");
         }
+        if (list != null) {
+            warn("list", list, "a restore from the bucket finds no segments", "");
+        }
         if (delete != null) {
             warn("delete from", delete, "expired segments stay in the store", cleanup);
         }
-        return read == null && delete == null;
+        return read == null && list == null && delete == null;
     }
 
     /// Returns the failure of a call, or null. Each call has a thread of its own, because an

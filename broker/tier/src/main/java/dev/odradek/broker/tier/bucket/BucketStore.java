@@ -162,7 +162,7 @@ public final class BucketStore implements SegmentStore {
     public Set<Uuid> copiesBefore(RemotePartitionId partition, long offset) throws StoreException {
         var found = new TreeSet<Uuid>();
         try {
-            objects.forEachKey(
+            new KeyListing(objects).forEach(
                     keyPrefix() + SegmentKeys.directory(partition),
                     key -> {
                         ListedSegment object =
@@ -229,7 +229,7 @@ public final class BucketStore implements SegmentStore {
             throws StoreException {
         var incomplete = new LinkedHashMap<String, ListedSegment>();
         try {
-            objects.forEachKey(
+            new KeyListing(objects).forEach(
                     prefix,
                     key -> {
                         ListedSegment object = ListedSegment.parse(key.substring(prefix.length()));
@@ -283,7 +283,7 @@ public final class BucketStore implements SegmentStore {
 
     private List<String> firstKey() throws StoreException {
         try {
-            return objects.list(settings.keyPrefix(), "", 1);
+            return new KeyListing(objects).first(settings.keyPrefix());
         } catch (StoreException e) {
             throw masked(e, settings.keyPrefix());
         }

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// A small object that tests whether a store accepts writes, reads and deletions. Its name is
+/// A small object that tests whether a store accepts writes, reads, listings and deletions. Its name is
 /// unique and outside the layout of segments, so brokers and tools ignore one that is left behind.
 public final class ProbeObject {
     private static final byte[] CONTENT =
@@ -66,6 +66,17 @@ public final class ProbeObject {
                         "The store returns the wrong bytes for a range of " + key());
             }
         }
+    }
+
+    /// Fails unless a listing has the object.
+    public void find() throws StoreException {
+        run("Listing", () -> {
+            if (!new KeyListing(objects).first(key()).contains(key())) {
+                throw new StoreException(
+                        Kind.MISCONFIGURED,
+                        "The store has accepted " + key() + ", but does not list it; check rsm.config.key.prefix");
+            }
+        });
     }
 
     public void delete() throws StoreException {

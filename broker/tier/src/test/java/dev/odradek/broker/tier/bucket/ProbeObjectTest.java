@@ -28,6 +28,7 @@ class ProbeObjectTest {
 
         probe.write();
         probe.read();
+        probe.find();
         assertThat(objects.objects).containsKey("secret/" + probe.name());
         var segments = new ArrayList<ListedSegment>();
         store.forEachSegment("secret/", segments::add, _ -> {});
@@ -47,6 +48,21 @@ class ProbeObjectTest {
         assertThat(failure(Kind.MISCONFIGURED, probe::read))
                 .contains("other bytes")
                 .doesNotContain("secret");
+    }
+
+    @Test
+    void detectsAStoreThatDoesNotListItsObjects() throws Exception {
+        var objects =
+                new RecordingObjects() {
+                    @Override
+                    public List<String> list(String prefix, String after, int limit) {
+                        return List.of();
+                    }
+                };
+        ProbeObject probe = objects.store(SETTINGS).probeObject(ID);
+        probe.write();
+
+        assertThat(failure(Kind.MISCONFIGURED, probe::find)).contains("does not list it").doesNotContain("secret");
     }
 
     @Test
