@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A log file that rolls over with the first line of each hour. The old file is renamed after the
-/// hour of its lines, as in `server.log.2026-11-22-00`. Nothing is ever deleted or overwritten.
+/// hour of its lines, as in `server.log.2026-11-22-00`. Nothing is overwritten.
 ///
 /// Several processes may share a file: each appends whole lines, and one of them renames it.
 final class HourlyFile {

@@ -2,6 +2,7 @@ package dev.odradek.broker.logging;
 
 import dev.odradek.base.text.LogNames;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The log files of a node in one directory, and the routing of loggers to them. Source: Kafka
 /// 4.3.1 config/log4j2.yaml.
@@ -19,6 +21,7 @@ import java.util.function.Consumer;
 /// Guarded by the monitor of [LogOutput].
 final class LogFiles {
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
+    private static final Duration TRIM_INTERVAL = Duration.ofMinutes(10);
 
     /// @param logger the logger, including its descendants, that writes to the file; "" for all
     ///   other loggers
@@ -44,10 +47,21 @@ final class LogFiles {
     private final Path directory;
     private final List<Target> targets = new ArrayList<>();
     private final Consumer<String> warnings;
+    private final @Nullable RolledFiles rolled;
     private Instant silentUntil = Instant.MIN;
+    private Instant trimmedAt = Instant.MIN;
 
     /// @param warnings receives a warning when a file cannot be written, at most every ten minutes
-    LogFiles(Path directory, ZoneId zone, Consumer<String> warnings) {
+    /// @param rolledBytesMax the limit for all rolled files together, or null to keep all
+    LogFiles(
+            Path directory, ZoneId zone, Consumer<String> warnings, @Nullable Long rolledBytesMax) {
+        this.rolled =
+                rolledBytesMax == null
+                        ? null
+                        : new RolledFiles(
+                                directory,
+                                ROUTES.stream().map(Route::file).toList(),
+                                rolledBytesMax);
         this.directory = directory;
         this.warnings = warnings;
         for (Route route : ROUTES) {
@@ -74,6 +88,7 @@ final class LogFiles {
     void open(Instant now, Consumer<String> problem) {
         try {
             Files.createDirectories(directory);
+            trimIfDue(now);
             for (Target target : targets) {
                 target.file.open(now);
             }
@@ -87,6 +102,7 @@ final class LogFiles {
     ///
     /// @return whether the line should also go to standard output
     boolean write(String logger, byte[] line, Instant now) {
+        trimIfDue(now);
         // A class keeps its file when it moves to another package.
         String name = RenamedLoggers.releasedName(logger);
         for (Target target : targets) {
@@ -101,6 +117,21 @@ final class LogFiles {
             }
         }
         return true;
+    }
+
+    private void trimIfDue(Instant now) {
+        boolean isDue =
+                now.isAfter(trimmedAt.plus(TRIM_INTERVAL))
+                        || now.plus(TRIM_INTERVAL).isBefore(trimmedAt);
+        if (rolled == null || !isDue) {
+            return;
+        }
+        trimmedAt = now;
+        try {
+            rolled.trim();
+        } catch (IOException | UncheckedIOException e) {
+            warnings.accept("Failed to delete old log files in " + directory + ": " + e);
+        }
     }
 
     private void warn(IOException failure, Instant now) {

@@ -26,10 +26,12 @@ final class LogOutput extends Handler {
 
     /// Also writes all further lines to the files in `directory`.
     ///
+    /// @param rolledBytesMax see [LogFiles]
     /// @return a one-line warning if the files cannot be written; otherwise empty
-    synchronized List<String> addFiles(Path directory, ZoneId zone, Instant now) {
+    synchronized List<String> addFiles(
+            Path directory, ZoneId zone, Instant now, @Nullable Long rolledBytesMax) {
         List<String> problems = new ArrayList<>();
-        files = new LogFiles(directory, zone, this::warn);
+        files = new LogFiles(directory, zone, this::warn, rolledBytesMax);
         files.open(now, problems::add);
         return problems;
     }

@@ -32,6 +32,8 @@ public final class NodeLog {
     /// The directory for the log files, set by the start script.
     private static final String DIRECTORY_PROPERTY = "kafka.logs.dir";
 
+    private static final String LIMIT_VARIABLE = "ODRADEK_LOG_MAX_MB";
+
     /// The default threshold of each logger.
     private static final Map<String, Level> LEVELS =
             Map.of(
@@ -133,7 +135,8 @@ public final class NodeLog {
                         output.addFiles(
                                 Path.of(directory),
                                 ZoneId.systemDefault(),
-                                Instant.ofEpochMilli(clock.wallMs())));
+                                Instant.ofEpochMilli(clock.wallMs()),
+                                rolledBytesMax(System.getenv(LIMIT_VARIABLE), warnings)));
                 replaceBy(output);
             } catch (InvalidPathException e) {
                 warnings.add(
@@ -144,6 +147,20 @@ public final class NodeLog {
             }
         }
         return warnings;
+    }
+
+    /// Returns null if all rolled files are kept.
+    static @Nullable Long rolledBytesMax(@Nullable String megabytes, List<String> warnings) {
+        if (megabytes == null || megabytes.isBlank()) {
+            return null;
+        }
+        if (megabytes.strip().matches("0*[1-9]\\d{0,11}")) {
+            return Long.parseLong(megabytes.strip()) << 20;
+        }
+        warnings.add(
+                "Keeping all log files, because %s=%s is not a positive number of MiB, such as 1024"
+                        .formatted(LIMIT_VARIABLE, megabytes));
+        return null;
     }
 
     private static boolean applyConfiguration(

@@ -11,8 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +49,7 @@ class LogOutputTest {
     })
     void writesLineToFileOfItsLogger(String logger, String file, boolean isOnStandardOutput)
             throws IOException {
-        output.addFiles(directory, ZoneOffset.UTC, NOW);
+        output.addFiles(directory, ZoneOffset.UTC, NOW, null);
 
         log(logger, Level.INFO, "Grüße");
 
@@ -58,6 +62,42 @@ class LogOutputTest {
                     .allSatisfy(each -> assertThat(each).isEmptyFile());
         }
         assertThat(standard.toString(UTF_8).contains("Grüße")).isEqualTo(isOnStandardOutput);
+    }
+
+    @Test
+    void deletesOnlyItsOldestRolledFilesAboveTheLimit() throws IOException {
+        List<String> kept =
+                List.of(
+                        "server.log.2026-11-22-07",
+                        "controller.log.2026-11-22-06",
+                        "server.log.2020-01-01-00.gz",
+                        "other.log.2020-01-01-00",
+                        "server.log.old");
+        List<String> oldest = List.of("server.log.2026-11-22-05", "state-change.log.2026-01-01-23");
+        for (String name : Stream.concat(kept.stream(), oldest.stream()).toList()) {
+            Files.write(directory.resolve(name), new byte[100]);
+        }
+
+        assertThat(output.addFiles(directory, ZoneOffset.UTC, NOW, 250L)).isEmpty();
+
+        assertThat(kept).allSatisfy(name -> assertThat(directory.resolve(name)).exists());
+        assertThat(oldest).allSatisfy(name -> assertThat(directory.resolve(name)).doesNotExist());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2, 2097152, 0",
+        "'', , 0",
+        "0, , 1",
+        "-1, , 1",
+        "1g, , 1",
+        "99999999999999999999, , 1"
+    })
+    void keepsAllFilesWithoutValidLimit(String megabytes, @Nullable Long bytes, int warningCount) {
+        var warnings = new ArrayList<String>();
+
+        assertThat(NodeLog.rolledBytesMax(megabytes, warnings)).isEqualTo(bytes);
+        assertThat(warnings).hasSize(warningCount);
     }
 
     @Test
@@ -75,7 +115,7 @@ class LogOutputTest {
     void reportsUnusableDirectoryOnceAndRetries() throws IOException {
         Path logs = Files.writeString(directory.resolve("logs"), "a file");
 
-        assertThat(output.addFiles(logs, ZoneOffset.UTC, NOW))
+        assertThat(output.addFiles(logs, ZoneOffset.UTC, NOW, null))
                 .singleElement()
                 .asString()
                 .contains(
@@ -102,7 +142,7 @@ class LogOutputTest {
         assumeThat(full).exists();
         Files.createSymbolicLink(directory.resolve("server.log"), full);
 
-        assertThat(output.addFiles(directory, ZoneOffset.UTC, NOW)).isEmpty();
+        assertThat(output.addFiles(directory, ZoneOffset.UTC, NOW, null)).isEmpty();
         log("dev.odradek.X", Level.WARNING, "one");
         log("dev.odradek.X", Level.WARNING, "two");
 
