@@ -23,6 +23,7 @@ import dev.odradek.metadata.ConfigsImage;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.ProtectedTopics;
 import dev.odradek.metadata.TokenSecret;
 import dev.odradek.raft.driver.CommittedBatch;
 import dev.odradek.raft.driver.LeaderAndEpoch;
@@ -623,6 +624,11 @@ public final class TestCluster {
     static final class TestConfigs implements ConfigDefinitions {
         private final Map<Map<String, String>, BalancerConfig> balancers = new HashMap<>();
         int minIsr = 1;
+
+        @Override
+        public ProtectedTopics protectedTopics(ConfigsImage configs) {
+            return new ProtectedTopics(List.of());
+        }
 
         @Override
         public ApiError validate(

@@ -273,6 +273,9 @@ public final class ConfigControl {
         if (!error.isFailure() && !isNew) {
             error = checkExists(view.image(), resource);
         }
+        if (!error.isFailure() && !isNew) {
+            error = RetentionGuard.check(view, resource, before, after);
+        }
         if (!error.isFailure()) {
             // Keys that are deleted only by omission are not passed to the policy.
             dropped.forEach(change -> altered.remove(change.key()));

@@ -2,6 +2,7 @@ package dev.odradek.controller.spi;
 
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
+import dev.odradek.metadata.ProtectedTopics;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ public interface ConfigDefinitions {
     /// Returns the balancer's settings, from the cluster defaults in `configs` and this node's
     /// static configuration. The result is cached, so a call is cheap.
     BalancerConfig balancer(ConfigsImage configs);
+
+    /// Returns the cluster default in `configs`, or else this node's static value.
+    ProtectedTopics protectedTopics(ConfigsImage configs);
 
     /// Returns the `min.insync.replicas` of this node's static configuration, or the default.
     int staticMinInsyncReplicas();

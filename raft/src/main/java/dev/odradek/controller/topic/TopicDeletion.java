@@ -8,6 +8,7 @@ import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.ControllerSettings;
 import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.controller.spi.MutationQuotas;
+import dev.odradek.metadata.ProtectedTopics;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
@@ -120,8 +121,14 @@ public final class TopicDeletion {
         }
         var records = new ArrayList<VersionedRecord>();
         MutationQuota quota = quotas.of(context, STRICT_QUOTA_VERSION);
+        ProtectedTopics protectedTopics = view.configs().protectedTopics(view.image().configs());
         for (var topic : toDelete.values()) {
-            ApiError unsafe = InternalTopicChecks.delete(view.image(), files, topic.name());
+            ApiError unsafe =
+                    protectedTopics.contains(topic.name())
+                            ? new ApiError(
+                                    ErrorCode.POLICY_VIOLATION,
+                                    ProtectedTopics.rejection("delete", topic.name()))
+                            : InternalTopicChecks.delete(view.image(), files, topic.name());
             ApiError error = unsafe.isFailure() ? unsafe : quota.take(topic.partitions().size());
             if (!error.isFailure()) {
                 records.add(VersionedRecord.of(new RemoveTopicRecord().topicId(topic.id()), 0));

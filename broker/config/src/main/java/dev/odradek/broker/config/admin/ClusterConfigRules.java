@@ -10,6 +10,7 @@ import dev.odradek.broker.config.setting.Synonym;
 import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.OwnBalancerSettings;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.controller.spi.ApiError;
@@ -17,13 +18,16 @@ import dev.odradek.controller.spi.BalancerConfig;
 import dev.odradek.controller.spi.ConfigDefinitions;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
+import dev.odradek.metadata.ProtectedTopics;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the controller the validation rules and defaults of the settings table. Source: Kafka
@@ -149,10 +153,12 @@ public final class ClusterConfigRules implements ConfigDefinitions {
     @Override
     public @Nullable String defaultValue(ConfigResource.Type type, String name) {
         Setting<?> setting = find(type, name);
-        // Kafka's lists ignore the properties file here. For the drain list, adding one broker
-        // would then silently end the drain of others.
+        // Kafka's lists ignore the properties file here. Adding one entry would then silently end
+        // the drain or the protection of the others.
         String inFile = node.get().fileValues().get(name);
-        if (inFile != null && OwnBalancerSettings.DRAIN.equals(setting)) {
+        if (inFile != null
+                && (OwnBalancerSettings.DRAIN.equals(setting)
+                        || OwnSettings.PROTECTED_TOPICS.equals(setting))) {
             return inFile;
         }
         Object value = setting == null ? null : setting.defaultValue();
@@ -248,6 +254,18 @@ public final class ClusterConfigRules implements ConfigDefinitions {
             parsedBalancer = parsed;
         }
         return parsed.config();
+    }
+
+    @Override
+    public ProtectedTopics protectedTopics(ConfigsImage configs) {
+        Setting<List<String>> setting = OwnSettings.PROTECTED_TOPICS;
+        return new ProtectedTopics(
+                nodeValues(configs).stream()
+                        .map(each -> each.values().get(setting.name()))
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .map(text -> Stream.of(text.split(",", -1)).map(String::strip).toList())
+                        .orElse(List.of()));
     }
 
     @Override

@@ -201,6 +201,20 @@ public sealed interface Bounds {
         }
     }
 
+    /// A list of topic names, or prefixes that end with `*`.
+    record TopicsOrPrefixes() implements Bounds {
+        @Override
+        public boolean accepts(Object value) {
+            return ((List<?>) value)
+                    .stream().allMatch(entry -> entry.toString().matches("[\\w.-]*\\*?"));
+        }
+
+        @Override
+        public String rule() {
+            return "containing topic names, or prefixes that end with *";
+        }
+    }
+
     /// A [LinearPattern].
     record Regex() implements Bounds {
         @Override

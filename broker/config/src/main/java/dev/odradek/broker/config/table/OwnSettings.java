@@ -180,6 +180,13 @@ public final class OwnSettings {
                                     + " -XX:MaxDirectMemorySize. With 0, the broker replicates one"
                                     + " response at a time, as a leader and as a follower.");
 
+    public static final Setting<List<String>> PROTECTED_TOPICS =
+            TABLE.listOf("odradek.protected.topics")
+                    .within(new Bounds.TopicsOrPrefixes())
+                    .clusterWide()
+                    .internal()
+                    .doc("The topics that can be neither deleted nor emptied.");
+
     public static final Setting<Long> SLOW_FOLLOWER_MS =
             TABLE.longOf("odradek.slow.follower.ms", 200)
                     .atLeast(0)

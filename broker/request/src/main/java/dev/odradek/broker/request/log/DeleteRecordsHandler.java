@@ -9,6 +9,7 @@ import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.request.DirectoryJobs;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
+import dev.odradek.metadata.ProtectedTopics;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
@@ -20,6 +21,7 @@ import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsTopic;
 import dev.odradek.wire.message.DeleteRecordsResponse;
 import dev.odradek.wire.message.DeleteRecordsResponse.DeleteRecordsPartitionResult;
 import dev.odradek.wire.message.DeleteRecordsResponse.DeleteRecordsTopicResult;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /// Handles DeleteRecords, which advances log start offsets. It responds once all live replicas have
@@ -34,8 +36,11 @@ public final class DeleteRecordsHandler
 
     private final PartitionLookup lookup;
     private final String schemaTopic;
+    private final Supplier<ProtectedTopics> protectedTopics;
 
-    public DeleteRecordsHandler(PartitionLookup lookup, String schemaTopic) {
+    public DeleteRecordsHandler(
+            PartitionLookup lookup, String schemaTopic, Supplier<ProtectedTopics> protectedTopics) {
+        this.protectedTopics = protectedTopics;
         this.schemaTopic = schemaTopic;
         this.lookup = lookup;
     }
@@ -85,6 +90,9 @@ public final class DeleteRecordsHandler
         }
         switch (found) {
             case PartitionLookup.NotHosted(ErrorCode error) -> result.errorCode(error.code());
+            // The start of a mirror follows the source's.
+            case PartitionLookup.Found _ when !isMirror && protectedTopics.get().contains(topic) ->
+                    result.errorCode(ErrorCode.POLICY_VIOLATION.code());
             case PartitionLookup.Found(var partition) ->
                     batch.add(partition, () -> tryDelete(partition, requested, result, delayed));
         }

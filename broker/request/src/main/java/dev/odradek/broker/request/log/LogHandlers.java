@@ -1,5 +1,6 @@
 package dev.odradek.broker.request.log;
 
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
@@ -9,6 +10,7 @@ import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.log.node.LogDirectories;
+import dev.odradek.metadata.ProtectedTopics;
 import dev.odradek.wire.message.Apis;
 import java.util.List;
 
@@ -35,7 +37,12 @@ public record LogHandlers(
                         authorization.fetchPermissions(Apis.FETCH)),
                 new ListOffsetsHandler(lookup),
                 new OffsetForLeaderEpochHandler(lookup),
-                new DeleteRecordsHandler(lookup, node.live().schemaTopic()),
+                new DeleteRecordsHandler(
+                        lookup,
+                        node.live().schemaTopic(),
+                        () ->
+                                new ProtectedTopics(
+                                        node.live().current().get(OwnSettings.PROTECTED_TOPICS))),
                 new DescribeProducersHandler(lookup),
                 new AlterReplicaLogDirsHandler(logs.moves(), lookup, io.anyDirectoryWorkers()),
                 new DescribeLogDirsHandler(

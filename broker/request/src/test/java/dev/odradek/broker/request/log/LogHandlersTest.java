@@ -22,6 +22,7 @@ import dev.odradek.log.LogConfig;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.retain.RetentionConfig;
+import dev.odradek.metadata.ProtectedTopics;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
@@ -95,7 +96,11 @@ class LogHandlersTest {
                                 .offset(offset));
         var request = new DeleteRecordsRequest();
         request.topics().add(wanted);
-        return call(new DeleteRecordsHandler(directory, "_schemas"), 2, request)
+        return call(
+                        new DeleteRecordsHandler(
+                                directory, "_schemas", () -> new ProtectedTopics(List.of())),
+                        2,
+                        request)
                 .topics()
                 .getFirst()
                 .partitions()
