@@ -204,6 +204,43 @@ tests:
               runbook_url: docs/operating/runbook-alerts.md#a-follower-is-slow
       - {eval_time: 6m, alertname: OdradekFollowerSlow, exp_alerts: []}
 
+  - name: a certificate ends in 5 days and is renewed, an authority ends in 20, and another ended long ago
+    interval: 1m
+    input_series:
+      - *a1
+      - *b1
+      - series: odradek_security_certificate_expirytimestampseconds{job="kafka", instance="a1", listener="SSL", role="own", subject="CN=node"}
+        values: 432000x11 9000000x2
+      - series: odradek_security_certificate_expirytimestampseconds{job="kafka", instance="a1", listener="SSL", role="trusted", subject="CN=clients"}
+        values: 1728000x11 9000000x2
+      - series: odradek_security_certificate_expirytimestampseconds{job="kafka", instance="a1", listener="SSL", role="trusted", subject="CN=old"}
+        values: -9000000x14
+      - series: odradek_security_certificate_expirytimestampseconds{job="kafka", instance="b1", listener="SSL", role="own", subject="CN=node"}
+        values: 9000000x14
+      - series: odradek_security_certificate_expirytimestampseconds{job="kafka", instance="foreign", listener="SSL", role="own", subject="CN=node"}
+        values: 0x14
+    alert_rule_test:
+      - {eval_time: 9m, alertname: OdradekCertificateExpiring, exp_alerts: []}
+      - eval_time: 10m
+        alertname: OdradekCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, node_id: "1", job: kafka, instance: a1, listener: SSL, role: own, subject: CN=node}
+            exp_annotations:
+              summary: The certificate CN=node of listener SSL on node 1 has less than 30 days left.
+              runbook_url: docs/operating/runbook-alerts.md#a-certificate-is-expiring
+          - exp_labels: {severity: warning, cluster_id: a, node_id: "1", job: kafka, instance: a1, listener: SSL, role: trusted, subject: CN=clients}
+            exp_annotations:
+              summary: The certificate CN=clients of listener SSL on node 1 has less than 30 days left.
+              runbook_url: docs/operating/runbook-alerts.md#a-certificate-is-expiring
+      - eval_time: 10m
+        alertname: OdradekCertificateAlmostExpired
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster_id: a, node_id: "1", job: kafka, instance: a1, listener: SSL, role: own, subject: CN=node}
+            exp_annotations:
+              summary: The certificate CN=node of listener SSL on node 1 has less than 7 days left.
+              runbook_url: docs/operating/runbook-alerts.md#a-certificate-is-expiring
+      - {eval_time: 12m, alertname: OdradekCertificateAlmostExpired, exp_alerts: []}
+
   - name: file descriptors are running out
     interval: 1m
     input_series:

@@ -133,6 +133,36 @@ groups:
           summary: A stored min.insync.replicas overrides a higher value in a broker's properties file.
           runbook_url: docs/operating/runbook-alerts.md#the-minimum-isr-is-lower-than-configured
 
+      # An authority that has not issued the node's certificate, and ended long ago, is only a leftover in the truststore. The wait
+      # allows for tools that renew exactly 30 days ahead.
+      - alert: OdradekCertificateExpiring
+        expr: |
+          (
+            odradek_security_certificate_expirytimestampseconds{role="own"} - time() < 30 * 86400
+            or abs(odradek_security_certificate_expirytimestampseconds{role="trusted"} - time()) < 30 * 86400
+          )
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The certificate {{ $labels.subject }} of listener {{ $labels.listener }} on node {{ $labels.node_id }} has less than 30 days left.
+          runbook_url: docs/operating/runbook-alerts.md#a-certificate-is-expiring
+
+      - alert: OdradekCertificateAlmostExpired
+        expr: |
+          (
+            odradek_security_certificate_expirytimestampseconds{role="own"} - time() < 7 * 86400
+            or abs(odradek_security_certificate_expirytimestampseconds{role="trusted"} - time()) < 7 * 86400
+          )
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The certificate {{ $labels.subject }} of listener {{ $labels.listener }} on node {{ $labels.node_id }} has less than 7 days left.
+          runbook_url: docs/operating/runbook-alerts.md#a-certificate-is-expiring
+
       - alert: OdradekFileDescriptorsLow
         expr: |
           process_open_fds / process_max_fds

@@ -188,14 +188,15 @@ final class BrokerServer {
                                 node, replication, coordinators, produce.verifier()),
                         new ShareHandlers(node, replication, coordinators, shares, authorization),
                         new BrokerSecurityHandlers(node, io));
-        replication.usage().useParts(parts);
     }
 
     NodeParts parts() {
         return parts;
     }
 
-    void registerWith(ConsolePart console) {
+    /// @param vitals the parts that report problems on a node of any role
+    void registerWith(ConsolePart console, NodePart vitals) {
+        replication.usage().useParts(NodeParts.of(vitals, parts));
         console.useIsolation(isolation);
         console.addBroker(
                 replication,

@@ -24,6 +24,7 @@ import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.node.AdvertisedListeners;
 import dev.odradek.broker.node.ControllerChannels;
 import dev.odradek.broker.node.DirectoryStalls;
+import dev.odradek.broker.node.MetadataDisk;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeRegistrations;
@@ -34,11 +35,11 @@ import dev.odradek.broker.security.assembly.Authentication;
 import dev.odradek.broker.security.assembly.AuthenticationSetup;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.broker.storage.StorageCompatibility;
-import dev.odradek.log.DirectorySpace;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.driver.MetadataQuorum;
 import dev.odradek.wire.BuildVersions;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -58,7 +59,7 @@ final class NodeCore {
     private final Authentication authentication;
     private final NodeConnections connections;
     private final ClusterMetadata metadata;
-    private final DirectorySpace metadataSpace;
+    private final MetadataDisk metadataDisk;
     private final NodeContext context;
     private volatile Consumer<OldClient> repeatedNonceListener = _ -> {};
 
@@ -100,12 +101,7 @@ final class NodeCore {
         this.metadata = openMetadata(config, environment, directories, onStorageLost);
         configureQuorum(config);
         live.onChange(this::configureQuorum);
-        this.metadataSpace =
-                new DirectorySpace(
-                        environment.clock(),
-                        environment.disk(),
-                        environment.tasks(),
-                        config.metadataLogDir());
+        this.metadataDisk = new MetadataDisk(config, environment);
         NodeNetwork network = connections.network();
         this.context =
                 new NodeContext(
@@ -139,21 +135,34 @@ final class NodeCore {
             Consumer<Throwable> onStorageLost)
             throws IOException {
         Path directory = config.metadataLogDir();
-        return ClusterMetadata.open(
-                config,
-                environment,
-                QuorumSetup.settings(
-                        config,
-                        directories.requireClusterId(),
-                        directories.requireId(directory),
-                        AdvertisedListeners.resolve(
-                                config.listeners().advertisedController(), connections.network())),
-                new QuorumChannels(
-                        connections.controllers(),
-                        config.listeners().controllerNames().getFirst(),
-                        config.get(QuorumSettings.CONTROLLER_QUORUM_REQUEST_TIMEOUT_MS)),
-                StorageCompatibility::check,
-                cause -> onStorageLost.accept(StorageLostException.ofMetadata(directory, cause)));
+        try {
+            return ClusterMetadata.open(
+                    config,
+                    environment,
+                    QuorumSetup.settings(
+                            config,
+                            directories.requireClusterId(),
+                            directories.requireId(directory),
+                            AdvertisedListeners.resolve(
+                                    config.listeners().advertisedController(),
+                                    connections.network())),
+                    new QuorumChannels(
+                            connections.controllers(),
+                            config.listeners().controllerNames().getFirst(),
+                            config.get(QuorumSettings.CONTROLLER_QUORUM_REQUEST_TIMEOUT_MS)),
+                    StorageCompatibility::check,
+                    cause ->
+                            onStorageLost.accept(
+                                    StorageLostException.ofMetadata(directory, cause)));
+        } catch (IOException e) {
+            // The failure of a read or write names no file.
+            if (e.getClass() != IOException.class) {
+                throw e;
+            }
+            var named = new FileSystemException(directory.toString(), null, e.getMessage());
+            named.initCause(e);
+            throw named;
+        }
     }
 
     private void configureQuorum(BrokerConfig config) {
@@ -185,6 +194,10 @@ final class NodeCore {
 
     NodeContext context() {
         return context;
+    }
+
+    MetadataDisk metadataDisk() {
+        return metadataDisk;
     }
 
     Authentication authentication() {
@@ -233,14 +246,8 @@ final class NodeCore {
         PeerGauges.add(metrics, config, connections.controllers(), connections.brokers());
         LogGauges.addStalls(metrics, context.stalls().directories());
         LogGauges.addMetadata(metrics, metadata.log(), context.environment().flushes());
-        Path metadataDirectory = config.metadataLogDir().toAbsolutePath();
-        boolean isLogDirectory =
-                config.isBroker()
-                        && config.logDirs().stream()
-                                .map(Path::toAbsolutePath)
-                                .anyMatch(metadataDirectory::equals);
-        if (!isLogDirectory) {
-            LogGauges.addSpace(metrics, metadataDirectory, metadataSpace::volume);
+        if (!metadataDisk.isLogDirectory()) {
+            LogGauges.addSpace(metrics, metadataDisk.path(), metadataDisk::volume);
         }
     }
 
@@ -250,6 +257,6 @@ final class NodeCore {
         } catch (IOException e) {
             log.error("Failed to close the metadata log: {}", e.toString());
         }
-        metadataSpace.close();
+        metadataDisk.closeSpace();
     }
 }

@@ -9,10 +9,12 @@ import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.ConsolePart;
 import dev.odradek.broker.console.HttpAccessSetup;
+import dev.odradek.broker.console.health.CertificatesPart;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.logging.JdkLoggerLevels;
+import dev.odradek.broker.metadata.LeaderlessLogger;
 import dev.odradek.broker.metadata.MetadataChangeLogger;
 import dev.odradek.broker.net.HttpHost;
 import dev.odradek.broker.net.HttpMeters;
@@ -23,6 +25,7 @@ import dev.odradek.broker.node.AdvertisedListeners;
 import dev.odradek.broker.node.AuditPart;
 import dev.odradek.broker.node.ControllerChannels;
 import dev.odradek.broker.node.ControllerClient;
+import dev.odradek.broker.node.ControllerContact;
 import dev.odradek.broker.node.DirectoryStalls;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
@@ -137,12 +140,17 @@ final class Server {
         this.core = new NodeCore(config, environment, network, plugins, directories, onStorageLost);
         this.node = core.context();
         this.authorizer = new AuthorizerPart(node, plugins);
+        var certificates =
+                new CertificatesPart(core.connections().listeners()::certificateEnds, node.clock());
+        var vitals = NodeParts.of(core.metadataDisk(), certificates);
         this.console =
                 new ConsolePart(
                         node,
                         core.connections(),
                         core.authentication(),
-                        authorizer.authorization());
+                        authorizer.authorization(),
+                        core.metadataDisk(),
+                        certificates);
         var quotas = new QuotasPart(node, authorizer.authorization(), plugins);
         this.controller =
                 config.isController() ? new ControllerServer(node, quotas.quotas(), plugins) : null;
@@ -167,7 +175,7 @@ final class Server {
                                 directories.failed())
                         : null;
         if (broker != null) {
-            broker.registerWith(console);
+            broker.registerWith(console, vitals);
             serveRegistry(broker.registry());
         }
         var legacy =
@@ -183,6 +191,7 @@ final class Server {
         this.common =
                 NodeParts.of(
                         console,
+                        vitals,
                         audit,
                         dispatch,
                         legacy,
@@ -194,7 +203,8 @@ final class Server {
                         authorizer,
                         core.settings(), // Early, so that later parts see the image's configs.
                         quotas,
-                        new ClusterHandlers(node, channels, core.authentication().principals()),
+                        new ClusterHandlers(
+                                node, channels, core.authentication().principals(), vitals),
                         new CredentialHandlers(node, channels));
         this.all =
                 NodeParts.of(
@@ -202,7 +212,8 @@ final class Server {
                         controller == null ? NodeParts.of() : controller,
                         broker == null ? NodeParts.of() : broker.parts(),
                         NodePart.subscribing(
-                                new MetadataChangeLogger(node.nodeId(), node.lifecycleQueue())));
+                                new MetadataChangeLogger(node.nodeId(), node.lifecycleQueue()),
+                                new LeaderlessLogger(node.nodeId())));
         connect(dispatch, quotas, audit);
     }
 
@@ -299,6 +310,11 @@ final class Server {
     private void addMetrics(Metrics metrics) {
         core.addMetrics(metrics);
         all.addMetrics(metrics);
+    }
+
+    /// See [ControllerContact#isLost].
+    boolean hasLostController() {
+        return ControllerContact.isLost(node);
     }
 
     /// Whether this node is the only voter of its quorum.

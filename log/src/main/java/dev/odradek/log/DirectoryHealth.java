@@ -193,6 +193,12 @@ public final class DirectoryHealth {
         return full;
     }
 
+    /// Whether a write has found the disk full within the last minute, and none has succeeded
+    /// since. This also detects a quota, which the free space does not show.
+    public boolean wasRecentlyFull() {
+        return full && clock.monotonicMs() - retryAtMs.get() < WARNING_INTERVAL_MS;
+    }
+
     /// Whether an append may be attempted.
     boolean mayHaveSpace() {
         if (!full) {

@@ -19,6 +19,7 @@ public final class Certificates {
     private static final String PASSWORD = "changeit";
     private static final char[] SECRET = PASSWORD.toCharArray();
     private static final String TYPE = "PKCS12";
+    private static final int DAYS = 90;
 
     private final Path folder;
 
@@ -47,6 +48,11 @@ public final class Certificates {
 
     /// Generates a new key and certificate for the name, without updating the trust store.
     public void issue(String name) {
+        issue(name, DAYS);
+    }
+
+    /// As [#issue(String)], valid for this many days.
+    public void issue(String name, int days) {
         String fresh = name + "-new";
         Child.Ended ended =
                 Child.run(
@@ -72,6 +78,8 @@ public final class Certificates {
                                 "CN=" + name + ",O=Tests",
                                 "-ext",
                                 "san=dns:localhost,ip:127.0.0.1",
+                                "-validity",
+                                Integer.toString(days),
                                 "-storetype",
                                 TYPE,
                                 "-storepass",

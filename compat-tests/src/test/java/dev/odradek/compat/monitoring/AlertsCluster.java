@@ -2,6 +2,7 @@ package dev.odradek.compat.monitoring;
 
 import dev.odradek.compat.disk.Ext4Image;
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
@@ -76,6 +77,8 @@ final class AlertsCluster implements AutoCloseable {
     private final Path files = Home.work().resolve(NAME + "-files");
     private final Path store = files.resolve("store");
     private final Path failingDisk = files.resolve("failing");
+    private final Certificates certificates =
+            Certificates.make(Home.work().resolve(NAME + "-certificates"), "node", "renewed");
     private final DiskFaults.Directory stallingDisk;
     private final List<Integer> httpPorts = Stream.generate(Ports::free).limit(NODES).toList();
     private final Cluster cluster;
@@ -109,7 +112,8 @@ final class AlertsCluster implements AutoCloseable {
         settings.put("odradek.http.port", httpPorts.get(id - 1).toString());
         settings.put(
                 "listener.security.protocol.map",
-                "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT,SASL:SASL_PLAINTEXT");
+                "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT,SASL:SASL_PLAINTEXT,TLS:SSL");
+        settings.putAll(certificates.settings(id == 1 ? "renewed" : "node"));
         settings.put("sasl.enabled.mechanisms", USER.mechanism());
         settings.put(USER.setting("SASL"), USER.jaas(Map.of("user_shop", USER.password())));
         // A few connections can then saturate all event loops, also on a large machine.
@@ -169,6 +173,11 @@ final class AlertsCluster implements AutoCloseable {
 
     String httpAddress(int id) {
         return "127.0.0.1:" + httpPorts.get(id - 1);
+    }
+
+    /// Replaces the certificate of node 1.
+    void issueCertificate(int days) {
+        certificates.issue("renewed", days);
     }
 
     void awaitInSync() {

@@ -48,6 +48,7 @@ class AlertsIT {
             scenario.crashLoop();
             scenario.lostSchemas();
             scenario.loweredMinIsr();
+            scenario.endingCertificate();
             scenario.slowFollower();
             scenario.damagedSegment();
             scenario.stuckConsumer();
@@ -166,6 +167,13 @@ class AlertsIT {
             cluster.setMinIsr(1);
             awaitFiring("OdradekMinIsrLowered", "");
             cluster.setMinIsr(2);
+        }
+
+        void endingCertificate() {
+            cluster.issueCertificate(5);
+            awaitFiring("OdradekCertificateAlmostExpired", "node_id='1', listener='TLS'");
+            awaitFiring("OdradekCertificateExpiring", "node_id='1', listener='TLS'");
+            cluster.issueCertificate(90);
         }
 
         void slowFollower() throws Exception {

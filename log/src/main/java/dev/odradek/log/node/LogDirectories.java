@@ -6,6 +6,7 @@ import dev.odradek.base.disk.Stall;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
+import dev.odradek.log.DirectoryHealth;
 import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.DiskVolume;
 import dev.odradek.log.LogConfig;
@@ -284,6 +285,20 @@ public final class LogDirectories {
             }
         }
         return lacking;
+    }
+
+    /// Returns the online directories that cannot take writes for lack of space. Waits briefly for
+    /// each disk.
+    public List<Path> full() {
+        var full = new ArrayList<Path>();
+        for (LogDirectory directory : directories) {
+            DirectoryHealth health = directory.health();
+            if (health.failure() == null
+                    && (health.wasRecentlyFull() || directory.io().space().volume().isFull())) {
+                full.add(directory.path());
+            }
+        }
+        return full;
     }
 
     /// Returns all configured directories, including unusable ones.

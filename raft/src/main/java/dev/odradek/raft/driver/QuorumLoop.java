@@ -57,6 +57,7 @@ final class QuorumLoop {
     private final ArrayDeque<RaftEvent> pending = new ArrayDeque<>();
     // The leader's endpoints as the core knows them. `leader` has those that this node uses.
     private List<QuorumEndpoint> namedEndpoints = List.of();
+    private @Nullable LeaderAndEpoch loggedLeader;
     private long epochStartOffset = -1;
     private @Nullable ScheduledTask tick;
     private long tickAtMs = Long.MAX_VALUE;
@@ -282,6 +283,7 @@ final class QuorumLoop {
         }
         if (core.hasLiveLeader()) {
             leaderLostMs = Long.MAX_VALUE;
+            logLeader();
         } else if (hasLiveLeader()) {
             leaderLostMs = nowMs();
             onLeaderLost.run();
@@ -401,10 +403,19 @@ final class QuorumLoop {
         meters.leaderChanged(leader.id().isKnown());
         if (leader.id().isKnown()) {
             leaderless.end();
-            log.info("Node {} leads the metadata quorum in epoch {}", e.leaderId(), e.epoch());
         } else {
             leaderless.begin();
             log.debug("No metadata quorum leader is known in epoch {}", e.epoch());
+        }
+    }
+
+    /// Only a leader that responds is logged, because a replica also follows one that it only
+    /// remembers.
+    private void logLeader() {
+        LeaderAndEpoch id = leader.id();
+        if (!id.equals(loggedLeader)) {
+            loggedLeader = id;
+            log.info("Node {} leads the metadata quorum in epoch {}", id.leaderId(), id.epoch());
         }
     }
 

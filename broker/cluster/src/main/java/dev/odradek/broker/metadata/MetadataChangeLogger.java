@@ -191,7 +191,8 @@ public final class MetadataChangeLogger implements MetadataPublisher.Subscriber 
         return new TreeSet<>(replicas);
     }
 
-    private static String abbreviate(List<String> names) {
+    /// Returns the first few names, and the number of the others.
+    public static String abbreviate(List<String> names) {
         int more = names.size() - NAMES_MAX;
         return more > 0
                 ? String.join(", ", names.subList(0, NAMES_MAX)) + " and " + more + " more"

@@ -75,7 +75,7 @@ public final class QuorumSetup {
                 .toList();
     }
 
-    private static VoterSet staticVoters(BrokerConfig config) {
+    public static VoterSet staticVoters(BrokerConfig config) {
         String listener = config.listeners().controllerNames().getFirst();
         List<VoterNode> voters = new ArrayList<>();
         for (var voter : config.voters()) {

@@ -27,14 +27,23 @@ public final class StoredImage {
     /// @throws dev.odradek.metadata.MetadataReplayException if a record cannot be applied
     public static ClusterImage read(BrokerConfig config, NodeEnvironment environment)
             throws IOException {
-        var image = new StoredImage();
-        try (MetadataStore store =
-                QuorumSetup.openStore(
-                        config, environment, QuorumSetup.openLog(config, environment))) {
-            StoredRecords.forEach(store, RecordSerde.Filter.ALL, image::add);
+        try (MetadataStore store = open(config, environment)) {
+            return replay(store).image();
         }
+    }
+
+    /// Opens the store of a node that does not run. The disk is written, as for [#read].
+    public static MetadataStore open(BrokerConfig config, NodeEnvironment environment)
+            throws IOException {
+        return QuorumSetup.openStore(config, environment, QuorumSetup.openLog(config, environment));
+    }
+
+    /// Like [#read], for an open store.
+    public static ImageLoader replay(MetadataStore store) throws IOException {
+        var image = new StoredImage();
+        StoredRecords.forEach(store, RecordSerde.Filter.ALL, image::add);
         image.replayBatch();
-        return image.loader.image();
+        return image.loader;
     }
 
     private void add(VersionedRecord record) {

@@ -8,6 +8,9 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.LiveThreadCounts;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.ThreadCounts;
+import dev.odradek.broker.config.TopicConfig;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.dispatch.ListenerControl;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.metadata.ClusterMetadata;
@@ -15,6 +18,7 @@ import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerClients;
 import dev.odradek.metadata.ClusterImage;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -80,6 +84,14 @@ public record NodeContext(
     /// thread.
     public int controllerId() {
         return metadata.quorum().leader().leaderId();
+    }
+
+    /// Returns a topic's `min.insync.replicas` on this node.
+    public int minIsr(String topic) {
+        Map<String, String> overrides = image().configs().ofTopic(topic);
+        return overrides.containsKey(TopicSettings.MIN_INSYNC_REPLICAS.name())
+                ? TopicConfig.overrideOrDefault(overrides, TopicSettings.MIN_INSYNC_REPLICAS)
+                : live.current().get(LogSettings.MIN_INSYNC_REPLICAS);
     }
 
     /// Returns the `--bootstrap-server` of a command that this broker logs for an operator.

@@ -30,7 +30,7 @@ public interface NodePart {
     /// Registers the part's metrics. Called once, on any thread, when metrics are first read.
     default void addMetrics(Metrics metrics) {}
 
-    /// Adds the part's current problems to the report of a broker. Called on any thread except an
+    /// Adds the part's current problems to the report of its node. Called on any thread except an
     /// event loop, every few seconds while a console is open.
     default void addTo(NodeReport.Builder report) {}
 

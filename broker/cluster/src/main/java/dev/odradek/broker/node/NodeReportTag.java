@@ -22,6 +22,7 @@ public final class NodeReportTag {
     private static final int TEXT_CHARS_MAX = 1_000;
     private static final int ENTRY_BYTES_MIN = 2 + Integer.BYTES + Long.BYTES;
     private static final int OBJECT_BYTES = 64;
+    private static final byte WITH_CLUSTER = 1;
 
     private NodeReportTag() {}
 
@@ -35,6 +36,18 @@ public final class NodeReportTag {
         return new DescribeLogDirsRequest()
                 .topics(List.of())
                 .unknownTaggedFields(List.of(request()));
+    }
+
+    /// Like [#probe], but the report also has the [ClusterProblems], except from release 1.1.0.
+    public static DescribeLogDirsRequest probeCluster() {
+        return probe().unknownTaggedFields(
+                        List.of(PrivateTag.NODE_REPORT.field(new byte[] {WITH_CLUSTER})));
+    }
+
+    public static boolean isClusterRequested(List<RawTaggedField> fields) {
+        return PrivateTag.NODE_REPORT.find(fields) instanceof byte[] flags
+                && flags.length > 0
+                && (flags[0] & WITH_CLUSTER) != 0;
     }
 
     /// Whether the response to a [#probe] shows that the broker's software has no reports.
@@ -70,6 +83,13 @@ public final class NodeReportTag {
             writer.writeString(truncate(each.detail()), true);
         }
         writer.writeInt(report.omitted());
+        writer.writeBoolean(report.hasClusterProblems());
+        writer.writeBoolean(report.metadataDisk() != null);
+        if (report.metadataDisk() instanceof NodeReport.Space disk) {
+            writer.writeString(disk.path(), true);
+            writer.writeLong(disk.capacityBytes());
+            writer.writeLong(disk.usableBytes());
+        }
         return PrivateTag.NODE_REPORT.field(ByteBufUtil.getBytes(buffer));
     }
 
@@ -86,7 +106,8 @@ public final class NodeReportTag {
         if (field == null) {
             return null;
         }
-        var reader = new MessageReader(Unpooled.wrappedBuffer(field));
+        ByteBuf buffer = Unpooled.wrappedBuffer(field);
+        var reader = new MessageReader(buffer);
         String version = reader.readString(true);
         String commit = reader.readString(true);
         var directories = new ArrayList<NodeReport.Directory>();
@@ -105,8 +126,17 @@ public final class NodeReportTag {
         for (int i = 0; i < count; i++) {
             readProblem(reader).ifPresent(problems::add);
         }
+        int omitted = reader.readInt() + count - problems.size();
+        // The report of release 1.1.0 ends here.
+        boolean isExtended = buffer.isReadable();
+        boolean hasClusterProblems = isExtended && reader.readBoolean();
+        NodeReport.Space metadataDisk =
+                isExtended && reader.readBoolean()
+                        ? new NodeReport.Space(
+                                reader.readString(true), reader.readLong(), reader.readLong())
+                        : null;
         return new NodeReport(
-                version, commit, directories, problems, reader.readInt() + count - problems.size());
+                version, commit, directories, problems, omitted, metadataDisk, hasClusterProblems);
     }
 
     private static Optional<NodeProblem> readProblem(MessageReader reader) {

@@ -23,7 +23,12 @@ class NodeReportTagTest {
                     "abc",
                     List.of(new NodeReport.Directory("/data", "I/O error", 1, -1)),
                     List.of(NodeProblem.of(Kind.SCHEMAS_LOST, "detail"), DAMAGE),
-                    2);
+                    2,
+                    new NodeReport.Space("/meta", 100, 7),
+                    true);
+
+    /// Two flags, a path and two sizes.
+    private static final int DISK_BYTES = 2 + 6 + 2 * Long.BYTES;
 
     private final byte[] data = NodeReportTag.write(REPORT).data();
 
@@ -36,8 +41,18 @@ class NodeReportTagTest {
         assertThat(read(Arrays.copyOf(data, data.length + 3))).isEqualTo(REPORT);
         for (int length = 0; length < data.length; length++) {
             byte[] truncated = Arrays.copyOf(data, length);
-            assertThatThrownBy(() -> read(truncated)).isInstanceOf(MalformedMessageException.class);
+            if (length != data.length - DISK_BYTES) {
+                assertThatThrownBy(() -> read(truncated))
+                        .isInstanceOf(MalformedMessageException.class);
+            }
         }
+    }
+
+    @Test
+    void readsReportOfReleaseWithoutMetadataDisk() {
+        assertThat(read(Arrays.copyOf(data, data.length - DISK_BYTES)))
+                .extracting(NodeReport::omitted, NodeReport::metadataDisk)
+                .containsExactly(2, null);
     }
 
     @Test

@@ -90,6 +90,11 @@ final class BrokerConsole implements AutoCloseable {
         return logs.paths().stream().filter(logs::isOffline).toList();
     }
 
+    /// Waits briefly for each disk.
+    List<Path> fullDirectories() {
+        return replication.logs().full();
+    }
+
     /// Whether a replica of this broker is unavailable because of an offline log directory. The
     /// directory in the metadata does not show this, because it is also unknown to the broker while
     /// a replaced disk fills up again. Safe to call from any thread.

@@ -7,6 +7,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.health.CatchUp;
+import dev.odradek.broker.console.health.CertificatesPart;
 import dev.odradek.broker.console.health.HealthChecks;
 import dev.odradek.broker.console.health.StorageHealth;
 import dev.odradek.broker.console.health.VoterHealth;
@@ -22,6 +23,7 @@ import dev.odradek.broker.net.NodeNetwork;
 import dev.odradek.broker.net.NodeTls;
 import dev.odradek.broker.net.http.HttpPages;
 import dev.odradek.broker.node.ControllerContact;
+import dev.odradek.broker.node.MetadataDisk;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.peer.PeerChannels;
@@ -34,6 +36,7 @@ import dev.odradek.broker.telemetry.TelemetryPart;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.wire.TopicPartition;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -47,6 +50,8 @@ public final class ConsolePart implements NodePart {
     private final NodeContext node;
     private final NodeNetwork network;
     private final PeerChannels controllers;
+    private final MetadataDisk metadataDisk;
+    private final CertificatesPart certificates;
     private final CatchUp catchUp;
     private final AnonymousSetting anonymous;
     private final AtomicReference<State> state =
@@ -80,8 +85,12 @@ public final class ConsolePart implements NodePart {
             NodeContext node,
             NodeConnections connections,
             Authentication authentication,
-            Authorization authorization) {
+            Authorization authorization,
+            MetadataDisk metadataDisk,
+            CertificatesPart certificates) {
         this.node = node;
+        this.metadataDisk = metadataDisk;
+        this.certificates = certificates;
         this.network = connections.network();
         this.controllers = connections.controllers();
         this.anonymous = new AnonymousSetting(node, authorization);
@@ -194,6 +203,8 @@ public final class ConsolePart implements NodePart {
                 new HealthChecks(
                         this::unreadiness,
                         this::storageHealth,
+                        this::fullDirectories,
+                        certificates::expired,
                         () -> ControllerContact.isLost(node),
                         catchUp,
                         workers),
@@ -227,6 +238,15 @@ public final class ConsolePart implements NodePart {
     private boolean isOffline(TopicPartition replica) {
         BrokerConsole broker = state().broker();
         return broker != null && broker.isOffline(replica);
+    }
+
+    private List<Path> fullDirectories() {
+        BrokerConsole broker = state().broker();
+        var full = new ArrayList<>(broker == null ? List.of() : broker.fullDirectories());
+        if (!metadataDisk.isLogDirectory() && metadataDisk.volume().isFull()) {
+            full.add(metadataDisk.path());
+        }
+        return full;
     }
 
     private StorageHealth storageHealth() {

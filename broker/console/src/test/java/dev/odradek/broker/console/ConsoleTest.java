@@ -52,6 +52,8 @@ class ConsoleTest {
                         new HealthChecks(
                                 () -> isReady ? null : "the node is starting",
                                 () -> StorageHealth.HEALTHY,
+                                List::of,
+                                List::of,
                                 () -> hasLostController,
                                 new CatchUp(
                                         1,

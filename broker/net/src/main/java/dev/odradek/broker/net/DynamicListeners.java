@@ -10,7 +10,9 @@ import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.net.listener.ListenerBinding;
+import dev.odradek.broker.security.CertificateEnd;
 import dev.odradek.broker.security.assembly.AuthenticationSetup;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +69,15 @@ public final class DynamicListeners {
     /// running broker listeners if that is not set.
     public List<Listener> advertised() {
         return advertised;
+    }
+
+    /// Returns the ends of the certificates of all listeners, including those of the properties
+    /// file. Does not block.
+    public List<CertificateEnd> certificateEnds() {
+        var ends = new ArrayList<CertificateEnd>();
+        fileTls.addEnds(latest, ends);
+        security.values().forEach(listener -> listener.tls().addEnds(latest, ends));
+        return ends;
     }
 
     /// Sets the callback that runs on the worker when [#advertised] has changed.

@@ -11,6 +11,7 @@ import dev.odradek.broker.config.RegistryListener;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.net.tls.TlsEngines;
+import dev.odradek.broker.security.CertificateEnd;
 import dev.odradek.broker.security.assembly.AuthenticationSetup;
 import dev.odradek.broker.security.tls.TlsCredentials;
 import dev.odradek.broker.security.tls.TlsEnginePlugin;
@@ -149,6 +150,7 @@ public final class NodeTls implements AutoCloseable {
                         FILE_POLL_INTERVAL_MS,
                         () -> {
                             listeners.values().forEach(TlsListener::pollFiles);
+                            listeners.values().forEach(TlsListener::remindOfEnds);
                             schedulePoll(queue);
                         });
     }
@@ -194,6 +196,13 @@ public final class NodeTls implements AutoCloseable {
     void check(BrokerConfig proposed) {
         inUse(listeners, proposed).forEach(listener -> listener.check(proposed));
         inUse(enginePlugins, proposed).forEach(plugin -> plugin.check(proposed));
+    }
+
+    /// Adds the certificates of the listeners that `config` has not removed. Does not block.
+    void addEnds(BrokerConfig config, List<CertificateEnd> ends) {
+        if (!listeners.isEmpty()) {
+            inUse(listeners, config).forEach(listener -> ends.addAll(listener.ends()));
+        }
     }
 
     /// Applies a dynamic config update.

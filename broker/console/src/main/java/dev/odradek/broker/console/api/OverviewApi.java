@@ -24,6 +24,7 @@ import dev.odradek.broker.console.usage.ClusterHealth;
 import dev.odradek.broker.console.usage.ClusterUsage;
 import dev.odradek.broker.console.usage.NodeUsage;
 import dev.odradek.broker.console.usage.TopicUsage;
+import dev.odradek.broker.node.ClusterProblems;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.repair.DirectoryStatus;
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
@@ -193,6 +194,12 @@ public final class OverviewApi {
                     .with(
                             "problems",
                             health.problems(topics.describable(user, health.topics()), seesAll))
+                    .with(
+                            "offlineReasons",
+                            counts.offline == 0
+                                    ? List.of()
+                                    : ClusterProblems.offline(
+                                            image, topics.all(user, image, _ -> true)))
                     .with("haltedMirrors", haltedMirrors(user, image))
                     .with("problemGaps", health.gaps())
                     .with("gaps", nodeUsage == null ? topicUsage.gaps() : nodeUsage.gaps())
@@ -258,6 +265,7 @@ public final class OverviewApi {
                                             ? health.isUnreachable(id)
                                             : responses.isUnreachable(id))
                             .with("software", health.software(id, image))
+                            .with("metadataDisk", health.metadataDisk(id))
                             .with("leaders", counts.leaders(id))
                             .with("replicas", counts.replicas(id))
                             .with("usage", usage == null ? null : usage.of(id)));

@@ -36,6 +36,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteStatus;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.LeaderlessReason;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicMirror;
@@ -365,6 +366,11 @@ public final class TopicsApi {
         return new JsonObject()
                 .with("id", row.index())
                 .with("leader", state.hasLeader() ? state.leader() : null)
+                .with(
+                        "offlineReason",
+                        state.hasLeader()
+                                ? null
+                                : LeaderlessReason.of(node.image(), state).toString())
                 .with("replicas", state.replicas())
                 .with("isr", state.isr())
                 .with("integrity", health.integrity(row.id(), state.replicas()).toJson())

@@ -2,7 +2,6 @@ package dev.odradek.broker.console.cluster;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.TopicConfig;
-import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.RegistrySettings;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.coordinator.EndOffsets;
@@ -18,7 +17,6 @@ import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.telemetry.ClientMetrics;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.InternalTopics;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of a broker that the console reads directly from memory.
@@ -60,10 +58,7 @@ public record ConsoleNode(
 
     /// Returns the `min.insync.replicas` of a topic, with this broker's default.
     public int minIsr(String topic) {
-        Map<String, String> overrides = image().configs().ofTopic(topic);
-        return overrides.containsKey(TopicSettings.MIN_INSYNC_REPLICAS.name())
-                ? TopicConfig.overrideOrDefault(overrides, TopicSettings.MIN_INSYNC_REPLICAS)
-                : context.live().current().get(LogSettings.MIN_INSYNC_REPLICAS);
+        return context.minIsr(topic);
     }
 
     public boolean isTiered(String topic) {

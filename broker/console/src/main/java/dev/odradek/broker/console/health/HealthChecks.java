@@ -2,10 +2,12 @@ package dev.odradek.broker.console.health;
 
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.net.http.HttpPages.Responder;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// | `/health/live` | the process responds | |
 /// | `/health/ready` | clients are served | 503 |
 /// | `/health/synced` | clients are served, and the node has caught up: [CatchUp] | 503 |
-/// | `/health/storage` | no directory is stalled, offline or damaged | 503 |
+/// | `/health/storage` | no directory is full, stalled, offline or damaged | 503 |
+/// | `/health/certificates` | no certificate of the node has expired | 503 |
 /// | `/health/quorum` | the node receives metadata: `ControllerContact` | 503 |
 public final class HealthChecks {
     /// The maximum number of checks that wait for a worker. The connection limit does not bound
@@ -30,20 +33,27 @@ public final class HealthChecks {
     private final Semaphore queued = new Semaphore(QUEUED_MAX);
     private final Supplier<@Nullable String> unreadiness;
     private final Supplier<StorageHealth> storage;
+    private final Supplier<List<Path>> fullDirectories;
+    private final Supplier<List<String>> expiredCertificates;
     private final BooleanSupplier hasLostController;
     private final CatchUp catchUp;
     private final WorkerPool workers;
 
     /// @param unreadiness supplies the reason why the node does not serve clients, or null if it
     ///   does
+    /// @param fullDirectories may wait for the disks
     public HealthChecks(
             Supplier<@Nullable String> unreadiness,
             Supplier<StorageHealth> storage,
+            Supplier<List<Path>> fullDirectories,
+            Supplier<List<String>> expiredCertificates,
             BooleanSupplier hasLostController,
             CatchUp catchUp,
             WorkerPool workers) {
         this.unreadiness = unreadiness;
         this.storage = storage;
+        this.fullDirectories = fullDirectories;
+        this.expiredCertificates = expiredCertificates;
         this.hasLostController = hasLostController;
         this.catchUp = catchUp;
         this.workers = workers;
@@ -63,10 +73,12 @@ public final class HealthChecks {
                 respond(reply, isReady, isReady ? "ready" : "not ready", problems(health));
             }
             case "/health/synced" -> synced(reply);
-            case "/health/storage" -> {
-                List<String> problems = storage.get().problems();
-                boolean isHealthy = problems.isEmpty();
-                respond(reply, isHealthy, isHealthy ? "healthy" : "degraded", problems);
+            case "/health/storage" -> storage(reply);
+            case "/health/certificates" -> {
+                // No probe includes this, because a restart or the removal of all nodes would also
+                // end the connections that still work.
+                List<String> expired = expiredCertificates.get();
+                respond(reply, expired.isEmpty(), expired.isEmpty() ? "valid" : "expired", expired);
             }
             case "/health/quorum" -> {
                 if (hasLostController.getAsBoolean()) {
@@ -89,17 +101,45 @@ public final class HealthChecks {
             respondSynced(reply, List.of(reason), health);
         } else if (catchUp.isComplete() || !health.isUsable()) {
             respondSynced(reply, List.of(), health);
-        } else if (!queued.tryAcquire()) {
-            respondSynced(reply, List.of("too many checks are in progress"), health);
-        } else if (!workers.tryExecute(() -> checkCatchUp(reply, health))) {
-            queued.release();
-            respondSynced(reply, List.of("the node is shutting down"), health);
+        } else {
+            onWorker(
+                    () -> respondSynced(reply, catchUp.check(), health),
+                    obstacle -> respondSynced(reply, List.of(obstacle), health));
         }
     }
 
-    private void checkCatchUp(Responder reply, StorageHealth health) {
-        queued.release();
-        respondSynced(reply, catchUp.check(), health);
+    private void storage(Responder reply) {
+        Consumer<StorageHealth> send =
+                health -> {
+                    boolean isHealthy = health.problems().isEmpty();
+                    respond(
+                            reply,
+                            isHealthy,
+                            isHealthy ? "healthy" : "degraded",
+                            health.problems());
+                };
+        StorageHealth known = storage.get();
+        if (known.isUsable()) {
+            onWorker(
+                    () -> send.accept(known.withFull(fullDirectories.get())),
+                    obstacle -> send.accept(known.with("the free space is unknown: " + obstacle)));
+        } else {
+            send.accept(known);
+        }
+    }
+
+    /// @param otherwise receives the reason if the check cannot run
+    private void onWorker(Runnable check, Consumer<String> otherwise) {
+        if (!queued.tryAcquire()) {
+            otherwise.accept("too many checks are in progress");
+        } else if (!workers.tryExecute(
+                () -> {
+                    queued.release();
+                    check.run();
+                })) {
+            queued.release();
+            otherwise.accept("the node is shutting down");
+        }
     }
 
     private void respondSynced(Responder reply, List<String> reasons, StorageHealth health) {

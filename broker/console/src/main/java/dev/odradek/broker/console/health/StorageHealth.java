@@ -10,8 +10,8 @@ import java.util.List;
 /// The state of the node's storage, for the health checks. Health checks need no authentication, so
 /// problems name only directories. File paths would reveal topic names.
 ///
-/// @param problems a line for each directory that is stalled, offline or damaged, and for failing
-///   remote storage
+/// @param problems a line for each directory that is full, stalled, offline or damaged, and for
+///   failing remote storage
 /// @param isUsable false while the metadata directory is stalled, or while every log directory is
 ///   stalled or offline
 public record StorageHealth(List<String> problems, boolean isUsable) {
@@ -61,8 +61,21 @@ public record StorageHealth(List<String> problems, boolean isUsable) {
     /// Adds a problem that leaves the node usable, because local records are still served. The
     /// cause is omitted, because it names objects.
     public StorageHealth withFailingRemoteStorage() {
+        return with("remote storage is failing");
+    }
+
+    /// Adds the directories without free space. The node stays usable, because it serves reads.
+    StorageHealth withFull(List<Path> directories) {
+        StorageHealth health = this;
+        for (Path path : directories) {
+            health = health.with("log directory " + path + " is full");
+        }
+        return health;
+    }
+
+    StorageHealth with(String problem) {
         var all = new ArrayList<>(problems);
-        all.add("remote storage is failing");
+        all.add(problem);
         return new StorageHealth(all, isUsable);
     }
 }

@@ -173,16 +173,19 @@ public final class ClusterHealth {
     }
 
     private static JsonObject summary(List<Found> found, Predicate<Found> isNamed) {
+        Kind kind = found.getFirst().problem().kind();
+        long partitions =
+                found.stream()
+                        .map(each -> each.problem().partition())
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .count();
         return new JsonObject()
-                .with("kind", found.getFirst().problem().kind().name())
+                .with("kind", kind.name())
+                .with("critical", kind.severity() == NodeProblem.Severity.CRITICAL)
+                .with("text", kind.describe(partitions))
                 .with("total", found.size())
-                .with(
-                        "partitions",
-                        found.stream()
-                                .map(each -> each.problem().partition())
-                                .filter(Objects::nonNull)
-                                .distinct()
-                                .count())
+                .with("partitions", partitions)
                 .with(
                         "items",
                         found.stream()
@@ -230,6 +233,19 @@ public final class ClusterHealth {
 
     public boolean isUnreachable(int node) {
         return PeerUsage.NO_RESPONSE.equals(missing.get(node));
+    }
+
+    /// Describes a node's metadata directory, or returns null if that is unknown or a log
+    /// directory.
+    public @Nullable JsonObject metadataDisk(int node) {
+        return nodes.get(node) instanceof NodeStatus status
+                        && status.report() instanceof NodeReport report
+                        && report.metadataDisk() instanceof NodeReport.Space disk
+                ? new JsonObject()
+                        .with("path", disk.path())
+                        .with("free", disk.usableBytes())
+                        .with("total", disk.capacityBytes())
+                : null;
     }
 
     /// Describes the software of a node, or returns null if it is unknown.

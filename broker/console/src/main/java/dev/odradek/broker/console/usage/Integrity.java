@@ -22,19 +22,7 @@ public enum Integrity {
         return switch (kind) {
             case RECORDS_DAMAGED, REMOTE_RECORDS_MISSING, REMOTE_RECORDS_DAMAGED -> UNREADABLE;
             case LOG_DAMAGED -> DAMAGED;
-            case METADATA_DAMAGED,
-                    LEADER_ISOLATED,
-                    REMOTE_STORAGE_FAILING,
-                    COORDINATOR_STATE_FULL,
-                    COORDINATOR_STATE_LARGE,
-                    PRODUCER_STATE_DROPPED,
-                    PRODUCER_STATE_LARGE,
-                    SCHEMAS_LOST,
-                    SCHEMAS_AT_RISK,
-                    MIN_ISR_LOWERED,
-                    FOLLOWER_SLOW,
-                    TRANSACTION_HANGING ->
-                    INTACT;
+            default -> INTACT;
         };
     }
 

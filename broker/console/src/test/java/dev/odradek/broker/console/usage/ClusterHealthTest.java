@@ -45,7 +45,7 @@ class ClusterHealthTest {
     private static NodeStatus reporting(int omitted, NodeProblem... problems) {
         return new NodeStatus(
                 Software.ODRADEK,
-                new NodeReport("1.2.3", "", List.of(), List.of(problems), omitted));
+                new NodeReport("1.2.3", "", List.of(), List.of(problems), omitted, null, false));
     }
 
     @ParameterizedTest
@@ -86,11 +86,12 @@ class ClusterHealthTest {
     }
 
     @Test
-    void everyKindHasTextAndRunbook() {
-        for (String file : List.of("problems.js", "runbooks.js")) {
-            assertThat(Path.of("src/main/resources/dev/odradek/broker/console/web/ui", file))
-                    .content()
-                    .contains(Arrays.stream(Kind.values()).map(kind -> " " + kind + ": ").toList());
-        }
+    void consoleLinksEveryKindToItsRunbook() {
+        assertThat(Path.of("src/main/resources/dev/odradek/broker/console/web/ui/runbooks.js"))
+                .content()
+                .contains(
+                        Arrays.stream(Kind.values())
+                                .map(kind -> " %s: '%s'".formatted(kind, kind.runbook()))
+                                .toList());
     }
 }

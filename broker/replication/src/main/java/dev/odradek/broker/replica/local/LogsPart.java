@@ -54,6 +54,9 @@ public final class LogsPart implements NodePart {
 
     @Override
     public void addTo(NodeReport.Builder report) {
+        for (Path path : directories.full()) {
+            report.add(NodeProblem.of(NodeProblem.Kind.LOG_DIRECTORY_FULL, path.toString()));
+        }
         ProducerBudget budget = directories.producerBudget();
         if (budget.allowsDuplicates()) {
             report.add(NodeProblem.of(NodeProblem.Kind.PRODUCER_STATE_DROPPED, budget.usage()));

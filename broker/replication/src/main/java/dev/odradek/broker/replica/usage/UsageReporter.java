@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.measure.CachedSupplier;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.node.ClusterProblems;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeParts;
@@ -70,7 +71,14 @@ public final class UsageReporter {
 
     /// Must not be called on an event loop.
     public NodeReport nodeReport() {
+        return nodeReport(false);
+    }
+
+    private NodeReport nodeReport(boolean withCluster) {
         var report = new NodeReport.Builder();
+        if (withCluster) {
+            ClusterProblems.addTo(report, node, logs);
+        }
         if (isMetadataDamaged.get()) {
             report.add(NodeProblem.of(NodeProblem.Kind.METADATA_DAMAGED, ""));
         }
@@ -108,7 +116,7 @@ public final class UsageReporter {
             fields.addAll(UsageTag.write(report(scope), node.clock().monotonicMs()));
         }
         if (NodeReportTag.isRequested(request)) {
-            fields.add(NodeReportTag.write(nodeReport()));
+            fields.add(NodeReportTag.write(nodeReport(NodeReportTag.isClusterRequested(request))));
         }
         if (OldClientsTag.isRequested(request)) {
             fields.add(OldClientsTag.write(node.dispatcher().oldClients(), node.clock().wallMs()));

@@ -1,5 +1,6 @@
 package dev.odradek.broker.request.cluster;
 
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.forward.EnvelopeHandler;
 import dev.odradek.broker.forward.QuorumHandlers;
@@ -12,9 +13,24 @@ import java.util.List;
 
 /// The cluster-level handlers that every node has: the metadata quorum, forwarded requests, and
 /// DescribeCluster.
-public record ClusterHandlers(
-        NodeContext node, ControllerChannels controller, NodePrincipals principals)
-        implements NodePart {
+public final class ClusterHandlers implements NodePart {
+    private final NodeContext node;
+    private final ControllerChannels controller;
+    private final NodePrincipals principals;
+    private final DescribeQuorumHandler describeQuorum;
+
+    /// @param vitals contributes to the report of a controller
+    public ClusterHandlers(
+            NodeContext node,
+            ControllerChannels controller,
+            NodePrincipals principals,
+            NodePart vitals) {
+        this.node = node;
+        this.controller = controller;
+        this.principals = principals;
+        this.describeQuorum =
+                new DescribeQuorumHandler(node, vitals, node.tasks().pool("node-report", 1));
+    }
 
     @Override
     public List<RequestHandler<?, ?>> handlers() {
@@ -22,7 +38,6 @@ public record ClusterHandlers(
         handlers.add(new EnvelopeHandler(node.dispatcher(), principals::clients));
         handlers.addAll(
                 QuorumHandlers.of(node.metadata().quorum().requests(), controller.active()));
-        var describeQuorum = new DescribeQuorumHandler(node);
         handlers.replaceAll(each ->
                 each.api().equals(describeQuorum.api())
                                 && each.listeners().equals(describeQuorum.listeners())
@@ -30,5 +45,10 @@ public record ClusterHandlers(
                         : each);
         handlers.add(new DescribeClusterHandler(node.clusterId(), node::image, node::controllerId));
         return handlers;
+    }
+
+    @Override
+    public void close(Shutdown shutdown) {
+        describeQuorum.workers().close(WorkerPool.CLOSE_TIMEOUT_MS);
     }
 }

@@ -1,10 +1,13 @@
 package dev.odradek.broker.request.cluster;
 
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.dispatch.WorkerResponses;
 import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeReport;
 import dev.odradek.broker.node.NodeReportTag;
@@ -22,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles DescribeQuorum on a controller. A request for the [NodeReport] receives only that, from
 /// a standby too.
-record DescribeQuorumHandler(NodeContext node)
+///
+/// @param vitals contributes to the report, on `workers`
+record DescribeQuorumHandler(NodeContext node, NodePart vitals, WorkerPool workers)
         implements RequestHandler<DescribeQuorumRequest, DescribeQuorumResponse> {
     @Override
     public Api<DescribeQuorumRequest, DescribeQuorumResponse> api() {
@@ -46,7 +51,16 @@ record DescribeQuorumHandler(NodeContext node)
             Responder<DescribeQuorumResponse> reply) {
         MetadataQuorum quorum = node.metadata().quorum();
         if (NodeReportTag.isRequested(request.unknownTaggedFields())) {
-            var _ = quorum.status().whenComplete((status, _) -> reply.send(report(status)));
+            var _ =
+                    quorum.status()
+                            .whenComplete((status, _) ->
+                                    WorkerResponses.respond(
+                                            workers,
+                                            this,
+                                            context,
+                                            request,
+                                            reply,
+                                            () -> report(status)));
         } else {
             var origin = new RequestOrigin(context.apiVersion(), context.listener());
             quorum.requests().describeQuorum(request, origin, reply::send);
@@ -62,6 +76,7 @@ record DescribeQuorumHandler(NodeContext node)
         if (status.isDamaged()) {
             report.add(NodeProblem.of(NodeProblem.Kind.METADATA_DAMAGED, ""));
         }
+        vitals.addTo(report);
         return new DescribeQuorumResponse()
                 .unknownTaggedFields(List.of(NodeReportTag.write(report.build(node.commit()))));
     }

@@ -1,9 +1,12 @@
 package dev.odradek.broker.security.tls;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.text.LogText;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.security.CertificateEnd;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,8 @@ import org.slf4j.LoggerFactory;
 public final class TlsListener {
     private static final Logger log = LoggerFactory.getLogger(TlsListener.class);
 
+    private static final long REMINDER_INTERVAL_MS = Duration.ofDays(1).toMillis();
+
     private final TlsCredentials.Use use;
     private final Disk disk;
     private final Clock clock;
@@ -24,6 +29,8 @@ public final class TlsListener {
     private Consumer<TlsCredentials> subscriber = _ -> {};
     private TlsSettings settings;
     private TlsCredentials current;
+    private volatile List<CertificateEnd> ends;
+    private long nextReminderMs = Long.MIN_VALUE;
 
     /// The value of [TlsSettings#sources] at the last poll. `loadedSources` is its value at the
     /// last attempt to load the stores.
@@ -42,6 +49,28 @@ public final class TlsListener {
         this.loadedSources = settings.sources(disk);
         this.polledSources = loadedSources;
         this.current = TlsCredentials.read(settings, use, disk, clock.wallMs());
+        this.ends = CertificateEnds.of(current);
+    }
+
+    /// Returns the ends of the certificates in use. Does not block.
+    public List<CertificateEnd> ends() {
+        return ends;
+    }
+
+    /// Logs the certificates that end soon, at most once a day.
+    public synchronized void remindOfEnds() {
+        if (clock.monotonicMs() < nextReminderMs) {
+            return;
+        }
+        nextReminderMs = clock.monotonicMs() + REMINDER_INTERVAL_MS;
+        long nowMs = clock.wallMs();
+        for (CertificateEnd each : ends) {
+            if (each.needsAttention(nowMs)) {
+                log.warn(
+                        "Renew a certificate: {}. From then on, new connections that depend on it fail",
+                        LogText.line(each.describe(nowMs)));
+            }
+        }
     }
 
     /// Returns how the node uses this listener.
@@ -99,6 +128,7 @@ public final class TlsListener {
             TlsCredentials next = loadReplacement(settings);
             subscriber.accept(next);
             current = next;
+            ends = CertificateEnds.of(next);
             log.info(
                     "Reloaded the certificates of listener {}: {}",
                     settings.listener(),

@@ -9,12 +9,14 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.fixture.CapturedLog;
+import dev.odradek.broker.security.CertificateEnd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -89,6 +91,43 @@ class TlsListenerTest {
         issued.write(file("node"), "PKCS12", SECRET);
         authority.writeTrust(file("trust"), "PKCS12", SECRET);
         return stores("PKCS12");
+    }
+
+    @Test
+    void reportsTheEndsOfItsChainAndOfEachCurrentAuthority() {
+        Instant now = Instant.now();
+        Instant later = now.plusSeconds(9_000).truncatedTo(ChronoUnit.SECONDS);
+        String others =
+                authority.issue("CN=Other", now, later, "a").certificatePem()
+                        + authority
+                                .issue("CN=Other", now, now.plusSeconds(9), "a")
+                                .certificatePem();
+        TlsListener listener =
+                open(
+                        INTER_BROKER,
+                        Map.of(
+                                "ssl.keystore.type",
+                                "PEM",
+                                "ssl.keystore.key",
+                                node.keyPem(),
+                                "ssl.keystore.certificate.chain",
+                                node.certificatePem(),
+                                "ssl.truststore.type",
+                                "PEM",
+                                "ssl.truststore.certificates",
+                                authority.pem() + others));
+
+        assertThat(listener.ends())
+                .containsExactly(
+                        new CertificateEnd(
+                                "SSL", true, "CN=Authority", endMs(authority.certificate())),
+                        new CertificateEnd(
+                                "SSL", true, "CN=node1,O=Odradek", endMs(node.certificate())),
+                        new CertificateEnd("SSL", false, "CN=Other", later.toEpochMilli()));
+    }
+
+    private static long endMs(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant().toEpochMilli();
     }
 
     private static void assertPresents(TlsListener listener, TestAuthority.Issued issued) {

@@ -74,11 +74,13 @@ export const Load = ({ nodes }) =>
     ]
   })
 
-/** Returns the log directories of all brokers. Those of this node are known even while it is fenced. */
+/** Returns the directories of all nodes. Those of this node are known even while it is fenced. */
 export function disksOf(data, ownId) {
   const own = data.disks.map(disk => ({ ...disk, offline: disk.failure != null, stalled: disk.stalledMs > 0 }))
-  return data.nodes.flatMap(({ id, usage }) =>
-    (id === ownId ? own : (usage?.disks ?? [])).map(disk => ({ ...disk, broker: id }))
+  return data.nodes.flatMap(({ id, usage, metadataDisk }) =>
+    [...(id === ownId ? own : (usage?.disks ?? [])), metadataDisk && { ...metadataDisk, isMetadata: true }]
+      .filter(Boolean)
+      .map(disk => ({ ...disk, broker: id }))
   )
 }
 
@@ -95,8 +97,8 @@ export const Disks = ({ disks }) =>
     rows: disks,
     keyOf: disk => `${disk.broker} ${disk.path}`,
     columns: [
-      idColumn('Broker', disk => disk.broker),
-      textColumn('Log directory', disk => disk.path),
+      idColumn('Node', disk => disk.broker),
+      textColumn('Log directory', disk => (disk.isMetadata ? `${disk.path} (metadata)` : disk.path)),
       { name: 'Disk usage', cell: diskState, sortBy: usedFraction },
       numberColumn('Log size', disk => disk.usedByLogs, bytes),
       numberColumn('Free', disk => disk.free, bytes),

@@ -10,7 +10,7 @@ export function Problems({ data, disks, stuckMoves }) {
   const problems = [
     ...partitionProblems(data),
     ...nodeProblems(data),
-    ...disks.map(diskProblem),
+    ...disks.filter(disk => !disk.isMetadata).map(diskProblem),
     ...reportedProblems(data.problems),
     mirrorProblem(data.haltedMirrors),
     stuckMoves > 0 &&
@@ -37,13 +37,16 @@ export function Problems({ data, disks, stuckMoves }) {
   ]
 }
 
-function partitionProblems({ offline, underMinIsr, underReplicated }) {
+function partitionProblems({ offline, offlineReasons, underMinIsr, underReplicated }) {
   const href = routeUrl(['topics'], { troubled: true, internal: true })
   const of = (n, severity, kind, text) =>
     n > 0 && problem(severity, kind, `${pluralize(n, 'partition')} ${text}`, h('a', { href }, 'Show topics'))
   return [
-    of(offline, 'bad', 'PARTITION_OFFLINE', 'offline: no leader is available for producers and consumers.'),
-    of(underMinIsr, 'bad', 'OUT_OF_SYNC', 'below min.insync.replicas: writes with acks=all are rejected.'),
+    offline > 0 && {
+      ...of(offline, 'bad', 'PARTITION_OFFLINE', 'offline: no leader is available for producers and consumers.'),
+      items: offlineReasons?.map(detail => ({ detail }))
+    },
+    of(underMinIsr, 'bad', 'UNDER_MIN_ISR', 'below min.insync.replicas: writes with acks=all are rejected.'),
     of(underReplicated, 'warn', 'OUT_OF_SYNC', 'under-replicated: at least one replica is not in the ISR.')
   ]
 }

@@ -66,7 +66,7 @@ function brokersOf(partition, ids) {
 }
 
 function State({ partition }) {
-  if (!hasLeader(partition)) return h(Badge, { kind: 'bad' }, 'offline')
+  if (!hasLeader(partition)) return h('span', { title: partition.offlineReason }, h(Badge, { kind: 'bad' }, 'offline'))
   if (partition.underMinIsr) return h(Badge, { kind: 'bad' }, 'below min ISR')
   const reported = problemBadge(partition.integrity, partition.problems?.some(isHanging))
   if (reported) return reported

@@ -1,29 +1,9 @@
 import { h } from './dom.js'
-import { count, pluralize } from './numbers.js'
+import { count } from './numbers.js'
 import { routeUrl } from './route.js'
 import { RunbookLink } from './runbooks.js'
 import { Badge, Healthy } from './states.js'
 import { UntrustedText } from './text.js'
-
-/** The severity and the description of each kind of problem that a node reports. */
-const KINDS = {
-  METADATA_DAMAGED: ['bad', 'The metadata log is damaged.'],
-  LEADER_ISOLATED: ['bad', 'These nodes reach neither a controller nor their followers, and disconnect clients.'],
-  REMOTE_STORAGE_FAILING: ['bad', 'Remote storage is failing.'],
-  COORDINATOR_STATE_FULL: ['bad', 'These nodes reject new groups and transactional IDs.'],
-  COORDINATOR_STATE_LARGE: ['warn', 'These nodes are near their limit for groups and transactional IDs.'],
-  PRODUCER_STATE_DROPPED: ['warn', 'These nodes have dropped the state of active producers: duplicates are possible.'],
-  PRODUCER_STATE_LARGE: ['warn', 'These nodes are near their limit for the state of producers.'],
-  SCHEMAS_LOST: ['warn', 'The schema registry has lost schemas since these nodes started.'],
-  SCHEMAS_AT_RISK: ['warn', 'The topic of the schema registry is misconfigured, or has conflicting IDs.'],
-  MIN_ISR_LOWERED: ['warn', 'A stored min.insync.replicas overrides the higher value in the files of these nodes.'],
-  FOLLOWER_SLOW: ['warn', 'These leaders hold a slow follower out of the ISR.'],
-  RECORDS_DAMAGED: ['bad', 'with damaged records: the replica cannot serve them until they are repaired.'],
-  REMOTE_RECORDS_MISSING: ['bad', 'with records missing from the remote log metadata: consumers wait at the gap.'],
-  REMOTE_RECORDS_DAMAGED: ['bad', 'with a damaged or missing object in remote storage: consumers wait there.'],
-  LOG_DAMAGED: ['warn', 'with a damaged file: no record is known to be affected.'],
-  TRANSACTION_HANGING: ['bad', 'with a hanging transaction: read_committed consumers wait there.']
-}
 
 /**
  * Returns an entry of a `ProblemList`.
@@ -37,17 +17,15 @@ export const isHanging = ({ kind }) => kind === 'TRANSACTION_HANGING'
 
 /** Returns the entries for the `problems` of a response. */
 export const reportedProblems = (problems = []) =>
-  problems.map(({ kind, partitions, total, items }) => {
-    const [severity, text] = KINDS[kind] ?? ['bad', kind]
-    return {
-      ...problem(severity, kind, partitions > 0 ? `${pluralize(partitions, 'partition')} ${text}` : text),
-      items,
-      total
-    }
-  })
+  problems.map(({ kind, critical, text, total, items }) => ({
+    ...problem(critical ? 'bad' : 'warn', kind, text),
+    items,
+    total
+  }))
 
 function Place({ item }) {
   const { node, topic, partition, offset, detail } = item
+  if (node == null) return h('div', null, h(UntrustedText, { text: detail }))
   if (topic == null) return h('div', null, h(UntrustedText, { text: `Node ${node}${detail && ': '}${detail}` }))
   const href = isHanging(item)
     ? routeUrl(['topics', topic, 'transactions'])

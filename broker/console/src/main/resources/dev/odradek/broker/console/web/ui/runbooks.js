@@ -3,6 +3,8 @@ import { routeUrl } from './route.js'
 
 /** The section of the manual for each problem. The build checks that they exist. */
 const RUNBOOKS = {
+  CERTIFICATE_EXPIRED: 'operating/runbook-alerts.md#a-certificate-is-expiring',
+  CERTIFICATE_EXPIRING: 'operating/runbook-alerts.md#a-certificate-is-expiring',
   COORDINATOR_STATE_FULL: 'operating/runbook-alerts.md#groups-are-filling-the-heap',
   COORDINATOR_STATE_LARGE: 'operating/runbook-alerts.md#groups-are-filling-the-heap',
   DISK_FULL: 'operating/runbook-disks.md#free-space-on-a-full-disk',
@@ -12,7 +14,9 @@ const RUNBOOKS = {
   GROUP_NOT_COMMITTING: 'operating/runbook-alerts.md#a-consumer-group-does-not-commit',
   LEADER_ISOLATED: 'operating/runbook-alerts.md#a-leader-is-isolated',
   LOG_DAMAGED: 'operating/runbook-disks.md#replace-a-damaged-replica',
+  LOG_DIRECTORY_FULL: 'operating/runbook-disks.md#free-space-on-a-full-disk',
   METADATA_DAMAGED: 'operating/runbook-recovery.md#recover-a-damaged-metadata-log',
+  METADATA_DISK_LOW: 'operating/runbook-disks.md#free-space-on-a-full-disk',
   MIN_ISR_LOWERED: 'operating/runbook-alerts.md#the-minimum-isr-is-lower-than-configured',
   MIRROR_HALTED: 'operating/runbook-alerts.md#a-mirror-has-halted',
   MOVE_STUCK: 'operating/balancing.md#when-a-move-is-stuck',
@@ -29,7 +33,8 @@ const RUNBOOKS = {
   REPORT_MISSING: 'reference/console.md#problems',
   SCHEMAS_AT_RISK: 'operating/schema-registry.md#monitor-it',
   SCHEMAS_LOST: 'operating/schema-registry.md#monitor-it',
-  TRANSACTION_HANGING: 'operating/runbook-recovery.md#end-a-hanging-transaction'
+  TRANSACTION_HANGING: 'operating/runbook-recovery.md#end-a-hanging-transaction',
+  UNDER_MIN_ISR: 'operating/runbook-alerts.md#replicas-are-out-of-sync'
 }
 
 /** Returns the route of a path below `docs/`, or undefined if the broker does not serve that page. */
