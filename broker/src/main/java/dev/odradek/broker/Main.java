@@ -4,6 +4,7 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.OpenFileLimit;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
@@ -32,14 +33,15 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Starts a node from its command line, and runs until the node stops.
 ///
 /// Exit status: 0 after `--version` and `--help`; 1 if startup fails, or if the metadata directory
-/// or the last log directory fails; 143 after SIGTERM.
+/// or the last log directory fails; 143 after SIGTERM. Under systemd, see
+/// [ServiceManager#exitStatus].
 public final class Main {
     static {
         NodeLog.install();
@@ -63,6 +65,11 @@ public final class Main {
     /// The system property that names a file whose deletion the start script waits for; see
     /// `bin/odradek-daemon.sh`.
     private static final String START_MARKER_PROPERTY = "odradek.start.marker";
+
+    /// How often a starting node checks whether it is waiting for other nodes.
+    private static final long QUORUM_CHECK_MS = 10_000;
+
+    private static final ServiceManager systemd = new ServiceManager(System.getenv());
 
     /// Whether the shutdown hook is installed, which closes the logs when the process exits.
     private static volatile boolean closesOnExit;
@@ -92,7 +99,7 @@ public final class Main {
             case StartCommand.Help _ -> System.out.println(StartCommand.USAGE);
             case StartCommand.Invalid(var line) -> {
                 NodeLog.toStandardOutput();
-                fail(line);
+                fail(new StartFailure(line, null, true));
             }
         }
     }
@@ -130,8 +137,7 @@ public final class Main {
                     initialFormat,
                     warnings);
         } catch (IOException | BindFailedException | RuntimeException | Error e) {
-            StartFailure failure = StartFailure.of(e);
-            fail(failure.line(), failure.bug());
+            fail(StartFailure.of(e));
         }
     }
 
@@ -173,7 +179,16 @@ public final class Main {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
         releaseStartScript(disk);
         closesOnExit = true;
-        server.start().join();
+        CompletableFuture<Void> started = server.start();
+        if (systemd.isWaiting()) {
+            systemd.status("Joining the cluster");
+            try (TaskQueue timer = environment.tasks().queue("systemd", 1)) {
+                watchQuorum(server, started, timer);
+                started.join();
+            }
+        }
+        started.join();
+        systemd.ready("Serving on " + server.clientAddress());
         KafkaStartupLines.log(config, server, clock.wallMs());
         // Scripts written for earlier releases may match this whole line.
         log.info("Kafka Server started");
@@ -209,6 +224,24 @@ public final class Main {
                     marker,
                     e.toString());
         }
+    }
+
+    /// Lets `systemctl start` return if there is no active controller, because the rest of the
+    /// quorum may only be started after it returns.
+    private static void watchQuorum(
+            Server server, CompletableFuture<Void> started, TaskQueue timer) {
+        timer.schedule(
+                QUORUM_CHECK_MS,
+                () -> {
+                    if (started.isDone()) {
+                        return;
+                    }
+                    if (server.hasLostController()) {
+                        systemd.ready("Not serving yet: waiting for a majority of the controllers");
+                    } else {
+                        watchQuorum(server, started, timer);
+                    }
+                });
     }
 
     /// Returns a limit on open segment files that leaves enough file descriptors for sockets.
@@ -269,9 +302,9 @@ public final class Main {
 
     /// Exits through [#stop], which closes the logs so that the next startup does not have to
     /// recover them.
-    private static void exitCleanly() {
+    private static void exitCleanly(int status) {
         haltAfter(CLOSE_TIMEOUT_MS);
-        System.exit(1);
+        System.exit(status);
     }
 
     /// Halts the JVM after `ms`, in case something prevents the process from exiting normally.
@@ -281,24 +314,23 @@ public final class Main {
                 .schedule(ms, () -> Runtime.getRuntime().halt(1));
     }
 
-    private static void fail(String line) {
-        fail(line, null);
-    }
-
-    private static void fail(String line, @Nullable Throwable bug) {
+    private static void fail(StartFailure failure) {
+        String line = systemd.explain(failure.line());
         if (stopping) {
             // A signal interrupted the startup. Halting would cut the clean shutdown short.
-            log.debug(line, bug);
+            log.debug(line, failure.bug());
             return;
         }
+        int status = systemd.exitStatus(failure);
         try {
-            log.error(line, bug);
+            log.error(line, failure.bug());
+            systemd.status(line);
             if (closesOnExit) {
-                exitCleanly();
+                exitCleanly(status);
             }
             NodeLog.close();
         } finally {
-            Runtime.getRuntime().halt(1);
+            Runtime.getRuntime().halt(status);
         }
     }
 }

@@ -35,7 +35,8 @@ public final class LockFile {
             throw new LogDirectoryException(
                     directory,
                     "is locked by another process; stop the other broker, or change " + setting,
-                    null);
+                    null,
+                    true);
         }
         return lock;
     }

@@ -10,8 +10,24 @@ import org.jspecify.annotations.Nullable;
 public final class LogDirectoryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    private final boolean mayPass;
+
     public LogDirectoryException(Path path, String problem, @Nullable Throwable cause) {
+        this(
+                path,
+                problem,
+                cause,
+                cause instanceof IOException failure && DiskFailureKind.of(failure).isTransient());
+    }
+
+    LogDirectoryException(Path path, String problem, @Nullable Throwable cause, boolean mayPass) {
         super(path + ": " + problem + remedy(cause), cause);
+        this.mayPass = mayPass;
+    }
+
+    /// Whether the problem can end without a change to the directory, as a lock or a full disk can.
+    public boolean mayPass() {
+        return mayPass;
     }
 
     private static String remedy(@Nullable Throwable cause) {

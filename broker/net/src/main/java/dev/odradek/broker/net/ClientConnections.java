@@ -49,7 +49,7 @@ public final class ClientConnections implements PeerClients, AutoCloseable {
                     new Key(listener, overrides),
                     _ -> open(ClientSecurity.of(config, listener, overrides)));
         } catch (InvalidSettingException e) {
-            throw new InvalidSettingException(
+            throw InvalidSettingException.external(
                     "The client settings for listener "
                             + listener
                             + " cannot be used: "

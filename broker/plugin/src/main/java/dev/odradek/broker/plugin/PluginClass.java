@@ -49,7 +49,8 @@ public record PluginClass(String setting, String name) {
 
     /// Returns the exception for a problem with this class that prevents startup.
     public InvalidSettingException invalid(String problem) {
-        return InvalidSettingException.of(setting, name, problem);
+        return InvalidSettingException.external(
+                InvalidSettingException.of(setting, name, problem).line());
     }
 
     @Override

@@ -5,9 +5,27 @@ package dev.odradek.broker.config.setting;
 public final class InvalidSettingException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    private final boolean mayPass;
+
     /// @param message a single line that is complete without the stack trace
     public InvalidSettingException(String message) {
+        this(message, false);
+    }
+
+    private InvalidSettingException(String message, boolean mayPass) {
         super(message, null, false, false);
+        this.mayPass = mayPass;
+    }
+
+    /// Creates the exception for a failure of a plug-in or of another service, which a later
+    /// attempt may not have.
+    public static InvalidSettingException external(String message) {
+        return new InvalidSettingException(message, true);
+    }
+
+    /// Whether it is [#external].
+    public boolean mayPass() {
+        return mayPass;
     }
 
     /// Creates the exception for an invalid value.

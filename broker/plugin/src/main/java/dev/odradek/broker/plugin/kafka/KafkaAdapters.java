@@ -242,7 +242,7 @@ public final class KafkaAdapters implements Adapters {
                     return provider.call(
                             instance -> new HashMap<>(instance.get(path, keys).data()));
                 } catch (RuntimeException | LinkageError e) {
-                    throw new InvalidSettingException(
+                    throw InvalidSettingException.external(
                             provider
                                     + " failed to resolve "
                                     + String.join(", ", keys)

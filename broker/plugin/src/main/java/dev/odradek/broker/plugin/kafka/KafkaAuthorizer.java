@@ -140,7 +140,7 @@ final class KafkaAuthorizer implements AuthorizerPlugin {
         try {
             ready = plugin.call(authorizer -> authorizer.start(new ServerInfo(node, endpoints)));
         } catch (RuntimeException | Error e) {
-            throw new InvalidSettingException(
+            throw InvalidSettingException.external(
                     plugin + " cannot be used: its start() failed: " + Plugin.describe(e));
         }
         if (ready == null || !endpoints.containsAll(ready.keySet())) {

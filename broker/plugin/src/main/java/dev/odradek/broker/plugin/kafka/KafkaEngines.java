@@ -54,10 +54,11 @@ final class KafkaEngines implements TlsEnginePlugin, AutoCloseable {
         } catch (InvalidSettingException e) {
             throw e;
         } catch (RuntimeException | LinkageError e) {
-            throw settings.invalid(
-                    SslSettings.SSL_ENGINE_FACTORY_CLASS,
+            String problem =
                     "fix the class or its settings, or add its jar to CLASSPATH: "
-                            + Plugin.describe(e));
+                            + Plugin.describe(e);
+            throw InvalidSettingException.external(
+                    settings.invalid(SslSettings.SSL_ENGINE_FACTORY_CLASS, problem).line());
         }
     }
 

@@ -84,7 +84,7 @@ final class ManagerPlugin<T> implements AutoCloseable {
         } catch (StoreException e) {
             if (e.kind() == Kind.MISCONFIGURED) {
                 plugin.close();
-                throw new InvalidSettingException(String.valueOf(e.getMessage()));
+                throw InvalidSettingException.external(String.valueOf(e.getMessage()));
             }
             log.warn("{}. Remote storage is unavailable until the plug-in starts", e.getMessage());
         }

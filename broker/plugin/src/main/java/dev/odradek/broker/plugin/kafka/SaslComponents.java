@@ -107,7 +107,7 @@ record SaslComponents(
             if (login != null) {
                 login.release();
             }
-            throw new InvalidSettingException(
+            throw InvalidSettingException.external(
                     "The SASL mechanism "
                             + mechanism
                             + " of listener "

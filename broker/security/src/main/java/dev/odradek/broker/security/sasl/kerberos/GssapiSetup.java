@@ -157,7 +157,7 @@ public final class GssapiSetup implements AutoCloseable {
             return login;
         } catch (IOException e) {
             String principal = entry.options().get("principal");
-            throw new InvalidSettingException(
+            throw InvalidSettingException.external(
                     describe(listener)
                             + " failed to log in to Kerberos"
                             + (principal == null ? "" : " as " + principal)

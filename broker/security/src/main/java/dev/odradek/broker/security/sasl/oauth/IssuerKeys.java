@@ -72,7 +72,7 @@ final class IssuerKeys implements VerificationKeyResolver {
         try {
             this.last = firstRead();
         } catch (IOException | IllegalArgumentException e) {
-            throw new InvalidSettingException(
+            throw InvalidSettingException.external(
                     "Failed to read the JWKS from "
                             + source
                             + " (sasl.oauthbearer.jwks.endpoint.url): "

@@ -120,7 +120,7 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
             assertion.text();
             return assertion;
         } catch (IOException e) {
-            throw new InvalidSettingException(String.valueOf(e.getMessage()));
+            throw InvalidSettingException.external(String.valueOf(e.getMessage()));
         }
     }
 
