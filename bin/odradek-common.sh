@@ -49,7 +49,7 @@ odradek_libraries() {
 }
 
 odradek_is_command() {
-  [[ $1 =~ ^dev\.odradek\.broker\.(check|kubernetes|mirror|restore|verify)\. ]]
+  [[ $1 =~ ^dev\.odradek\.broker\.(check|health|kubernetes|mirror|recover|restore|verify)\. ]]
 }
 
 odradek_is_built() {

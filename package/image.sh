@@ -159,7 +159,7 @@ if begin_layer odradek "$jars $scripts $modules $(cat "$jdk/release") $libraries
   install package/image/usr/bin/* "$root/usr/bin"
   ln -s cub "$root/usr/bin/ub"
   ln -s ../kafka "$root/opt/bitnami/kafka"
-  for script in "$tree"/bin/{kafka-*,connect-*,trogdor,odradek-check,odradek-mirror,odradek-orphans,odradek-restore,odradek-verify}.sh; do
+  for script in "$tree"/bin/{kafka-*,connect-*,trogdor,odradek-{check,health,mirror,orphans,recover,restore,verify}}.sh; do
     script=${script##*/}
     ln -s "/$home/bin/$script" "$root/usr/bin/$script"
     ln -s "/$home/bin/$script" "$root/usr/bin/${script%.sh}"

@@ -58,7 +58,7 @@ rmdir "$debian/usr/lib/odradek/config"
 ln -s /etc/odradek "$debian/usr/lib/odradek/config"
 sed -i.old 's|^log.dirs=.*|log.dirs=/var/lib/odradek/data|; /^# The log directories/s/\. .*/./' "$debian/etc/odradek/server.properties"
 rm "$debian/etc/odradek/server.properties.old"
-for script in "$home"/bin/{kafka-*,connect-*,trogdor,odradek-check,odradek-mirror,odradek-orphans,odradek-restore,odradek-verify}.sh; do
+for script in "$home"/bin/{kafka-*,connect-*,trogdor,odradek-{check,health,mirror,orphans,recover,restore,verify}}.sh; do
   ln -s "../lib/odradek/bin/${script##*/}" "$debian/usr/bin"
 done
 cp package/debian/odradek.service "$debian/usr/lib/systemd/system"

@@ -147,33 +147,33 @@ record ArchitectureRules(String root) {
 
     /// Classes at the boundary of the system, with the types whose banned methods they may call.
     private static final Map<String, Set<Class<?>>> BOUNDARY_EXEMPTIONS =
-            Map.of(
+            Map.ofEntries(
                     // Creates the random source of the process and the shutdown hook that runs on
                     // SIGTERM.
-                    "broker.Main",
-                    Set.of(java.security.SecureRandom.class, Thread.class),
+                    Map.entry(
+                            "broker.Main", Set.of(java.security.SecureRandom.class, Thread.class)),
                     // Replaces the threads of real event loops, which simulations do not have.
-                    "broker.net.loop.LoopWatchdog",
-                    Set.of(Thread.class),
+                    Map.entry("broker.net.loop.LoopWatchdog", Set.of(Thread.class)),
                     // One-off command-line tools, which need unpredictable IDs and salts.
-                    "broker.storage.DirectoryIds",
-                    Set.of(java.security.SecureRandom.class),
-                    "broker.check.NodeCheck",
-                    Set.of(java.security.SecureRandom.class),
-                    "broker.mirror.cli.MirrorTool",
-                    Set.of(java.security.SecureRandom.class),
-                    "broker.restore.RestoreTool",
-                    Set.of(java.security.SecureRandom.class),
-                    "broker.storage.StorageTool",
-                    Set.of(java.security.SecureRandom.class),
+                    Map.entry(
+                            "broker.storage.DirectoryIds",
+                            Set.of(java.security.SecureRandom.class)),
+                    Map.entry("broker.check.NodeCheck", Set.of(java.security.SecureRandom.class)),
+                    Map.entry(
+                            "broker.mirror.cli.MirrorTool",
+                            Set.of(java.security.SecureRandom.class)),
+                    Map.entry("broker.health.HealthTool", Set.of(java.security.SecureRandom.class)),
+                    Map.entry(
+                            "broker.recover.RecoverTool", Set.of(java.security.SecureRandom.class)),
+                    Map.entry(
+                            "broker.restore.RestoreTool", Set.of(java.security.SecureRandom.class)),
+                    Map.entry(
+                            "broker.storage.StorageTool", Set.of(java.security.SecureRandom.class)),
                     // These run seeds on all processors, for a given wall-clock time.
-                    "sim.SeedSweep",
-                    Set.of(System.class, Thread.class),
-                    "sim.Seeds",
-                    Set.of(System.class),
+                    Map.entry("sim.SeedSweep", Set.of(System.class, Thread.class)),
+                    Map.entry("sim.Seeds", Set.of(System.class)),
                     // A client of the node that only the build runs.
-                    "broker.training.TrainingTraffic",
-                    Set.of(System.class));
+                    Map.entry("broker.training.TrainingTraffic", Set.of(System.class)));
 
     /// Types that access files or sockets directly.
     private static final Set<String> FILES_AND_SOCKETS =
@@ -381,6 +381,9 @@ record ArchitectureRules(String root) {
                                                         // Reads Kafka's message definitions during
                                                         // the build.
                                                         "wire.generator"))))
+                        // Collect log files, and probe the other voters.
+                        .and(not(resideIn(List.of("broker.health"))))
+                        .and(not(exactly("broker.recover.RecoverTool")))
                         // Tests a lock without taking it, which Disk cannot do.
                         .and(not(exactly("broker.verify.Target")))
                         // These start JVMs with planted bugs, and read class files.
@@ -395,7 +398,9 @@ record ArchitectureRules(String root) {
                         .and(not(resideIn(List.of("base"))))
                         .and(not(exactly("broker.Main")))
                         .and(not(exactly("broker.check.NodeCheck")))
+                        .and(not(exactly("broker.health.HealthTool")))
                         .and(not(exactly("broker.mirror.cli.MirrorTool")))
+                        .and(not(exactly("broker.recover.RecoverTool")))
                         .and(not(exactly("broker.restore.OrphansTool")))
                         .and(not(exactly("broker.restore.RestoreTool")))
                         .and(not(exactly("broker.storage.StorageTool")))

@@ -23,6 +23,8 @@ class RunbookRecoveryPageIT {
     private static final String COPY = "Copy the log from another node";
     private static final String TRUNCATE = "Truncate the log";
     private static final String MAJORITY = "Recover from a lost majority";
+    private static final String MACHINE = "Replace a lost machine";
+    private static final String PROTECT = "Protect topics";
     private static final String QUORUM_STATE = "Restore lost quorum-state files";
     private static final String PARTITION = "Recover a partition without a leader";
     private static final String BACKUP = "Back up the cluster";
@@ -56,8 +58,10 @@ class RunbookRecoveryPageIT {
                         COPY,
                         TRUNCATE,
                         MAJORITY,
+                        MACHINE,
                         QUORUM_STATE,
                         PARTITION,
+                        PROTECT,
                         BACKUP,
                         RESTORE);
         try (var cluster = new PageCluster("runbook-recovery-page")) {
@@ -65,7 +69,9 @@ class RunbookRecoveryPageIT {
             cluster.machines().forEach(machine -> machine.follow(page.blocks(INTRODUCTION)));
             RoundTrip.check(cluster.bootstrap(), "orders", List.of("one"));
 
-            loseTwoMetadataDirectories(page, cluster);
+            cluster.machine(1).follow(page.blocks(PROTECT));
+            loseTwoMachines(page, cluster);
+            loseMetadataDirectory(page, cluster);
             RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two"));
 
             loseQuorumState(page, cluster);
@@ -161,15 +167,33 @@ class RunbookRecoveryPageIT {
         return error;
     }
 
-    private static void loseTwoMetadataDirectories(Page page, PageCluster cluster)
-            throws Exception {
+    private static void loseTwoMachines(Page page, PageCluster cluster) throws Exception {
         cluster.machine(1).run("$quorum describe --status # repeat until MaxFollowerLag is 0");
-        cluster.machines().forEach(PackagedMachine::kill);
-        cluster.machine(2).run("rm -r /var/lib/odradek/metadata");
+        for (int id : List.of(2, 3)) {
+            cluster.machine(id).kill();
+            cluster.machine(id)
+                    .run("unset service; rm -r /var/lib/odradek/metadata /data/1 /data/2");
+        }
+
+        cluster.machine(1)
+                .run(page.blocks(MAJORITY).getFirst().replace("runuser", "echo yes | runuser"));
+        cluster.machine(1).awaitStarted();
+        cluster.machine(1)
+                .run(
+                        "kafka-topics.sh --bootstrap-server $brokers --describe --unavailable-partitions # prints nothing");
+        for (int id : List.of(2, 3)) {
+            cluster.machine(id)
+                    .run(page.blocks(MACHINE).getFirst().replace("$1 == 3", "$1 == " + id));
+        }
+
+        assertThat(cluster.voters()).containsExactly(1, 2, 3);
+        cluster.awaitIsr("orders", 1, 2, 3);
+    }
+
+    private static void loseMetadataDirectory(Page page, PageCluster cluster) throws Exception {
+        cluster.machine(3).stop();
         cluster.machine(3).run("rm -r /var/lib/odradek/metadata");
 
-        cluster.machine(1).start();
-        cluster.machine(2).follow(page.blocks(MAJORITY));
         cluster.machine(3).follow(page.blocks(DIRECTORY));
 
         assertThat(cluster.voters()).containsExactly(1, 2, 3);

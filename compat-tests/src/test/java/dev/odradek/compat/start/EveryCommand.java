@@ -25,6 +25,8 @@ final class EveryCommand {
             kafka-storage.sh format -t "$(kafka-storage.sh random-uuid)" -c node.properties
             odradek-check.sh node.properties --json
             odradek-verify.sh node.properties
+            odradek-recover.sh node.properties --dry-run || true
+            odradek-health.sh --bootstrap-server %1$s || true
             odradek-mirror.sh --source cluster.properties --target cluster.properties describe || true
             odradek-restore.sh node.properties --bootstrap-server %1$s --dry-run || true
             odradek-orphans.sh --bootstrap-server %1$s || true
@@ -47,6 +49,8 @@ final class EveryCommand {
                         "Formatting metadata directory",
                         "\"ok\":true",
                         "No damage found",
+                        "has no brokers and no topics",
+                        "Status of cluster",
                         "The target has no mirror",
                         "no store is configured",
                         "__remote_log_metadata does not exist",

@@ -20,7 +20,7 @@ import org.pcollections.PMap;
 /// @param leaderships the number of partitions that each broker leads; zero counts are omitted
 public record PartitionIndex(
         PMap<Integer, PMap<Uuid, Integer>> partitionCounts, PMap<Integer, Integer> leaderships) {
-    static final PartitionIndex EMPTY =
+    public static final PartitionIndex EMPTY =
             new PartitionIndex(HashTreePMap.empty(), HashTreePMap.empty());
 
     // Special keys. They cannot collide with broker IDs, which are not negative.

@@ -66,6 +66,26 @@ public final class BatchCodec {
         }
     }
 
+    /// Appends one batch of data records.
+    ///
+    /// @param records at least one
+    public static void writeData(
+            ByteBuf target,
+            long baseOffset,
+            int epoch,
+            long timestampMs,
+            List<VersionedRecord> records) {
+        try (var batch = new RecordBatchBuilder(target, Codec.NONE)) {
+            batch.baseOffset(baseOffset).leaderEpoch(epoch);
+            for (VersionedRecord record : records) {
+                ByteBuf value = Unpooled.buffer();
+                RecordSerde.write(record, value);
+                batch.append(timestampMs, null, value);
+            }
+            batch.finish();
+        }
+    }
+
     private static void append(RecordBatchBuilder batch, long timestampMs, QuorumRecord record) {
         switch (record) {
             case QuorumRecord.LeaderChange r ->

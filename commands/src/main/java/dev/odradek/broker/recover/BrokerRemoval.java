@@ -1,0 +1,170 @@
+package dev.odradek.broker.recover;
+
+import dev.odradek.controller.decision.ClusterHistory;
+import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.PartitionIndex;
+import dev.odradek.controller.spi.ConfigDefinitions;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.metadata.FenceBrokerRecord;
+import dev.odradek.wire.metadata.PartitionChangeRecord;
+import dev.odradek.wire.metadata.ProducerIdsRecord;
+import dev.odradek.wire.metadata.UnregisterBrokerRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// The metadata records that remove lost brokers, and give their partitions to the others.
+///
+/// The brokers are unregistered, because an election would wait for the logs of fenced ones.
+final class BrokerRemoval {
+    /// More producer IDs than the lost controllers can have issued without the survivor's
+    /// knowledge. A reissued ID would make a leader drop new records as duplicates.
+    private static final long PRODUCER_ID_GAP = 1_000_000_000;
+
+    /// What becomes of a partition that has a replica on a lost broker.
+    enum Outcome {
+        /// A surviving replica has all committed records.
+        COMPLETE,
+        /// The only surviving replica may lack records, and is elected.
+        INCOMPLETE,
+        /// All surviving replicas may lack records, so their logs must be compared.
+        UNDECIDED,
+        /// No replica has survived.
+        LOST
+    }
+
+    private final Set<Integer> lost;
+    private final ConfigDefinitions configs;
+    private final List<VersionedRecord> records = new ArrayList<>();
+    private final Map<Outcome, List<TopicPartition>> outcomes = new TreeMap<>();
+    private ClusterImage image;
+
+    BrokerRemoval(ClusterImage before, Set<Integer> lost, ConfigDefinitions configs) {
+        this.lost = lost;
+        this.configs = configs;
+        this.image = before;
+        // The controller's own rules would elect one lost broker in place of another.
+        apply(lost.stream().map(this::fence).toList());
+        lost.forEach(this::leavePartitions);
+        var elections = new ArrayList<VersionedRecord>();
+        for (TopicImage topic : before.topics().byName().values()) {
+            topic.partitions()
+                    .forEach((index, partition) -> decide(topic, index, partition, elections));
+        }
+        apply(elections);
+        var skip = new ProducerIdsRecord().brokerId(-1).brokerEpoch(-1);
+        apply(
+                List.of(
+                        VersionedRecord.of(
+                                skip.nextProducerId(
+                                        Math.max(0, image.nextProducerId()) + PRODUCER_ID_GAP),
+                                0)));
+        apply(lost.stream().map(this::unregister).toList());
+    }
+
+    List<VersionedRecord> records() {
+        return records;
+    }
+
+    Map<Outcome, List<TopicPartition>> outcomes() {
+        return outcomes;
+    }
+
+    /// Returns the metadata after the records.
+    ClusterImage image() {
+        return image;
+    }
+
+    private VersionedRecord fence(int id) {
+        return VersionedRecord.of(new FenceBrokerRecord().id(id).epoch(epochOf(id)), 0);
+    }
+
+    private VersionedRecord unregister(int id) {
+        return VersionedRecord.of(
+                new UnregisterBrokerRecord().brokerId(id).brokerEpoch(epochOf(id)), 0);
+    }
+
+    private long epochOf(int id) {
+        return Objects.requireNonNull(image.broker(id)).epoch();
+    }
+
+    private void leavePartitions(int id) {
+        var view = new ClusterView(new ClusterHistory.State(image, PartitionIndex.EMPTY), configs);
+        apply(
+                view.applyTransition(
+                        ClusterView.BrokerTransition.loss(id),
+                        image.topics().byName().values().stream().map(TopicImage::id).toList(),
+                        partition -> partition.isr().contains(id) || partition.elr().contains(id)));
+    }
+
+    private void decide(
+            TopicImage topic,
+            int index,
+            PartitionRegistration before,
+            List<VersionedRecord> elections) {
+        if (before.replicas().stream().noneMatch(lost::contains)) {
+            return;
+        }
+        PartitionRegistration now =
+                Objects.requireNonNull(
+                        Objects.requireNonNull(image.topics().topic(topic.id())).partition(index));
+        List<Integer> survivors =
+                before.replicas().stream().filter(id -> hasReplica(before, id)).toList();
+        Outcome outcome;
+        if (survivors.stream()
+                .anyMatch(id -> before.isr().contains(id) || before.elr().contains(id))) {
+            outcome = Outcome.COMPLETE;
+        } else if (now.hasLeader()) {
+            // The topic allows unclean elections.
+            outcome = Outcome.INCOMPLETE;
+        } else if (survivors.size() == 1) {
+            outcome = Outcome.INCOMPLETE;
+            elections.add(elect(topic, index, survivors.getFirst()));
+        } else {
+            outcome = survivors.isEmpty() ? Outcome.LOST : Outcome.UNDECIDED;
+        }
+        outcomes.computeIfAbsent(outcome, _ -> new ArrayList<>())
+                .add(new TopicPartition(topic.name(), index));
+    }
+
+    private boolean hasReplica(PartitionRegistration partition, int id) {
+        return !lost.contains(id)
+                && image.broker(id) instanceof BrokerRegistration broker
+                && broker.hasOnlineDirectory(Objects.requireNonNull(partition.directory(id)));
+    }
+
+    /// A fenced broker only becomes the ISR, and so the leader once it has started.
+    private VersionedRecord elect(TopicImage topic, int index, int id) {
+        boolean isActive = Objects.requireNonNull(image.broker(id)).isActive();
+        var record =
+                new PartitionChangeRecord()
+                        .topicId(topic.id())
+                        .partitionId(index)
+                        .isr(List.of(id))
+                        .leader(isActive ? id : PartitionRegistration.NO_LEADER)
+                        .leaderRecoveryState(LeaderRecoveryState.RECOVERING.code());
+        if (image.features().isElrEnabled()) {
+            record.eligibleLeaderReplicas(List.of())
+                    .lastKnownElr(isActive ? List.of() : List.of(id));
+        }
+        return new VersionedRecord(
+                record, image.features().metadataVersionOrMinimum().partitionRecordVersion());
+    }
+
+    private void apply(List<VersionedRecord> more) {
+        var delta = new ImageDelta(image);
+        more.forEach(delta::replay);
+        image = delta.apply(image.provenance());
+        records.addAll(more);
+    }
+}

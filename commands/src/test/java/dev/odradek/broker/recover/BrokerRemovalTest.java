@@ -1,0 +1,115 @@
+package dev.odradek.broker.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.admin.ClusterConfigRules;
+import dev.odradek.broker.config.file.QuickStart;
+import dev.odradek.broker.recover.BrokerRemoval.Outcome;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.LeaderlessReason;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.Provenance;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
+import dev.odradek.wire.metadata.PartitionRecord;
+import dev.odradek.wire.metadata.RegisterBrokerRecord;
+import dev.odradek.wire.metadata.TopicRecord;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Brokers 1 and 4 survive, and 2 and 3 are lost.
+class BrokerRemovalTest {
+    private static final Uuid TOPIC = new Uuid(7, 7);
+
+    private static List<Integer> ids(String digits) {
+        return digits.chars().map(Character::getNumericValue).boxed().toList();
+    }
+
+    private static BrokerRemoval remove(
+            boolean hasElr, boolean isSurvivorFenced, String replicas, String isr) {
+        var delta = new ImageDelta(ClusterImage.EMPTY);
+        Consumer<Message> add = record -> delta.replay(VersionedRecord.of(record, 0));
+        add.accept(
+                new FeatureLevelRecord()
+                        .name(MetadataVersion.FEATURE_NAME)
+                        .featureLevel(MetadataVersion.LATEST_PRODUCTION.level()));
+        add.accept(
+                new FeatureLevelRecord()
+                        .name("eligible.leader.replicas.version")
+                        .featureLevel((short) (hasElr ? 1 : 0)));
+        for (int id = 1; id <= 4; id++) {
+            add.accept(
+                    new RegisterBrokerRecord()
+                            .brokerId(id)
+                            .brokerEpoch(id)
+                            .fenced(id == 1 && isSurvivorFenced));
+        }
+        add.accept(new TopicRecord().name("orders").topicId(TOPIC));
+        add.accept(
+                new PartitionRecord()
+                        .topicId(TOPIC)
+                        .partitionId(0)
+                        .replicas(ids(replicas))
+                        .isr(ids(isr))
+                        .leader(ids(isr).getFirst()));
+        var config =
+                BrokerConfig.of(
+                        QuickStart.properties(Path.of("data"), List.of("min.insync.replicas=2")));
+        return new BrokerRemoval(
+                delta.apply(new Provenance(9, 1, 0)),
+                new TreeSet<>(List.of(2, 3)),
+                new ClusterConfigRules(() -> config, List.of()));
+    }
+
+    private static PartitionRegistration partition(BrokerRemoval removal) {
+        return Objects.requireNonNull(
+                Objects.requireNonNull(removal.image().topics().topic(TOPIC)).partition(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "231, 231, COMPLETE, 1",
+        "123, 123, COMPLETE, 1",
+        "2314, 24, COMPLETE, 4",
+        "231, 23, INCOMPLETE, 1",
+        "231, 3, INCOMPLETE, 1",
+        "214, 2, UNDECIDED, -1",
+        "23, 23, LOST, -1"
+    })
+    void electsASurvivorUnlessThatNeedsAComparison(
+            String replicas, String isr, Outcome outcome, int leader) {
+        for (boolean hasElr : List.of(true, false)) {
+            BrokerRemoval removal = remove(hasElr, false, replicas, isr);
+            PartitionRegistration after = partition(removal);
+
+            assertThat(removal.outcomes()).containsOnlyKeys(outcome);
+            assertThat(after.leader()).isEqualTo(leader);
+            assertThat(after.replicas()).isEqualTo(ids(replicas));
+            assertThat(after.elr()).doesNotContain(2, 3);
+            if (after.hasLeader()) {
+                assertThat(after.isr()).containsExactly(leader);
+            }
+            assertThat(removal.image().brokers()).containsOnlyKeys(1, 4);
+            assertThat(removal.image().nextProducerId()).isGreaterThan(1_000_000);
+        }
+    }
+
+    @Test
+    void fencedSurvivorLeadsOnlyOnceItHasStarted() {
+        BrokerRemoval removal = remove(true, true, "231", "23");
+
+        assertThat(LeaderlessReason.of(removal.image(), partition(removal)))
+                .isEqualTo(new LeaderlessReason(List.of(1), true, LeaderlessReason.State.FENCED));
+    }
+}
