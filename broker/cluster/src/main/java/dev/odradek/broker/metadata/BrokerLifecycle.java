@@ -125,10 +125,10 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         return state.kafka;
     }
 
-    /// Whether the broker has asked the controller to move its leaderships, and waits for that. May
-    /// be called on any thread.
+    /// Whether the broker has asked the controller to move its leaderships, which may have happened
+    /// by now. May be called on any thread.
     public boolean hasRequestedShutdown() {
-        return state == State.CONTROLLED_SHUTDOWN;
+        return state == State.CONTROLLED_SHUTDOWN || state == State.DOWN;
     }
 
     /// The epoch of the latest registration, or -1 before the first. May be called on any thread.
