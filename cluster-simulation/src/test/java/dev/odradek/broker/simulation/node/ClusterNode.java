@@ -415,7 +415,8 @@ public final class ClusterNode {
         return node == null || !machine.isRunning() ? ClusterImage.EMPTY : node.image();
     }
 
-    /// Whether the broker has handed its partitions over, and has requested its controlled shutdown.
+    /// Whether the broker has handed its partitions over, and has requested its controlled
+    /// shutdown.
     public boolean hasRequestedShutdown() {
         return node != null && node.hasRequestedShutdown();
     }

@@ -162,17 +162,18 @@ public final class BucketStore implements SegmentStore {
     public Set<Uuid> copiesBefore(RemotePartitionId partition, long offset) throws StoreException {
         var found = new TreeSet<Uuid>();
         try {
-            new KeyListing(objects).forEach(
-                    keyPrefix() + SegmentKeys.directory(partition),
-                    key -> {
-                        ListedSegment object =
-                                ListedSegment.parse(key.substring(keyPrefix().length()));
-                        if (object != null
-                                && object.hasManifest()
-                                && object.startOffset() < offset) {
-                            found.add(object.id());
-                        }
-                    });
+            new KeyListing(objects)
+                    .forEach(
+                            keyPrefix() + SegmentKeys.directory(partition),
+                            key -> {
+                                ListedSegment object =
+                                        ListedSegment.parse(key.substring(keyPrefix().length()));
+                                if (object != null
+                                        && object.hasManifest()
+                                        && object.startOffset() < offset) {
+                                    found.add(object.id());
+                                }
+                            });
         } catch (StoreException e) {
             throw masked(e, keyPrefix());
         }
@@ -229,24 +230,27 @@ public final class BucketStore implements SegmentStore {
             throws StoreException {
         var incomplete = new LinkedHashMap<String, ListedSegment>();
         try {
-            new KeyListing(objects).forEach(
-                    prefix,
-                    key -> {
-                        ListedSegment object = ListedSegment.parse(key.substring(prefix.length()));
-                        if (object == null) {
-                            return;
-                        }
-                        if (key.endsWith(SegmentKeys.LOG_START)) {
-                            onMarked.accept(object.id());
-                            return;
-                        }
-                        String stem = key.substring(0, key.lastIndexOf('.'));
-                        ListedSegment segment = incomplete.merge(stem, object, ListedSegment::with);
-                        if (segment.isComplete()) {
-                            incomplete.remove(stem);
-                            action.accept(segment);
-                        }
-                    });
+            new KeyListing(objects)
+                    .forEach(
+                            prefix,
+                            key -> {
+                                ListedSegment object =
+                                        ListedSegment.parse(key.substring(prefix.length()));
+                                if (object == null) {
+                                    return;
+                                }
+                                if (key.endsWith(SegmentKeys.LOG_START)) {
+                                    onMarked.accept(object.id());
+                                    return;
+                                }
+                                String stem = key.substring(0, key.lastIndexOf('.'));
+                                ListedSegment segment =
+                                        incomplete.merge(stem, object, ListedSegment::with);
+                                if (segment.isComplete()) {
+                                    incomplete.remove(stem);
+                                    action.accept(segment);
+                                }
+                            });
         } catch (StoreException e) {
             throw masked(e, prefix);
         }

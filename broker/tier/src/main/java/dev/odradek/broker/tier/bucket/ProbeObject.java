@@ -12,8 +12,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// A small object that tests whether a store accepts writes, reads, listings and deletions. Its name is
-/// unique and outside the layout of segments, so brokers and tools ignore one that is left behind.
+/// A small object that tests whether a store accepts writes, reads, listings and deletions. Its
+/// name is unique and outside the layout of segments, so brokers and tools ignore one that is left
+/// behind.
 public final class ProbeObject {
     private static final byte[] CONTENT =
             "Written by odradek-check.sh to test this store. Safe to delete.\n"
@@ -70,13 +71,17 @@ public final class ProbeObject {
 
     /// Fails unless a listing has the object.
     public void find() throws StoreException {
-        run("Listing", () -> {
-            if (!new KeyListing(objects).first(key()).contains(key())) {
-                throw new StoreException(
-                        Kind.MISCONFIGURED,
-                        "The store has accepted " + key() + ", but does not list it; check rsm.config.key.prefix");
-            }
-        });
+        run(
+                "Listing",
+                () -> {
+                    if (!new KeyListing(objects).first(key()).contains(key())) {
+                        throw new StoreException(
+                                Kind.MISCONFIGURED,
+                                "The store has accepted "
+                                        + key()
+                                        + ", but does not list it; check rsm.config.key.prefix");
+                    }
+                });
     }
 
     public void delete() throws StoreException {

@@ -32,7 +32,14 @@ class KeyListingTest {
                     }
                 };
 
-        assertThat(keys(store, "/kafka/", "kafka/a.log", "kafka/b.log", "kafka/c.log", "other/d.log"))
+        assertThat(
+                        keys(
+                                store,
+                                "/kafka/",
+                                "kafka/a.log",
+                                "kafka/b.log",
+                                "kafka/c.log",
+                                "other/d.log"))
                 .containsExactly("/kafka/a.log", "/kafka/b.log", "/kafka/c.log");
     }
 
@@ -55,7 +62,10 @@ class KeyListingTest {
                     }
                 };
 
-        assertThat(failure(Kind.UNAVAILABLE, () -> keys(store, "/kafka/", "kafka/a.log", "kafka/b.log")))
+        assertThat(
+                        failure(
+                                Kind.UNAVAILABLE,
+                                () -> keys(store, "/kafka/", "kafka/a.log", "kafka/b.log")))
                 .contains("was deleted");
     }
 }

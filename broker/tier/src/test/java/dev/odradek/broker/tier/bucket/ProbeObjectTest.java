@@ -62,7 +62,9 @@ class ProbeObjectTest {
         ProbeObject probe = objects.store(SETTINGS).probeObject(ID);
         probe.write();
 
-        assertThat(failure(Kind.MISCONFIGURED, probe::find)).contains("does not list it").doesNotContain("secret");
+        assertThat(failure(Kind.MISCONFIGURED, probe::find))
+                .contains("does not list it")
+                .doesNotContain("secret");
     }
 
     @Test
