@@ -162,7 +162,7 @@ public final class BucketStore implements SegmentStore {
     public Set<Uuid> copiesBefore(RemotePartitionId partition, long offset) throws StoreException {
         var found = new TreeSet<Uuid>();
         try {
-            new KeyListing(objects)
+            new WrittenKeys(objects)
                     .forEach(
                             keyPrefix() + SegmentKeys.directory(partition),
                             key -> {
@@ -230,7 +230,7 @@ public final class BucketStore implements SegmentStore {
             throws StoreException {
         var incomplete = new LinkedHashMap<String, ListedSegment>();
         try {
-            new KeyListing(objects)
+            new WrittenKeys(objects)
                     .forEach(
                             prefix,
                             key -> {
@@ -287,7 +287,7 @@ public final class BucketStore implements SegmentStore {
 
     private List<String> firstKey() throws StoreException {
         try {
-            return new KeyListing(objects).first(settings.keyPrefix());
+            return new WrittenKeys(objects).first(settings.keyPrefix());
         } catch (StoreException e) {
             throw masked(e, settings.keyPrefix());
         }

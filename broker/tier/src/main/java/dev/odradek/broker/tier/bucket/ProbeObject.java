@@ -74,7 +74,7 @@ public final class ProbeObject {
         run(
                 "Listing",
                 () -> {
-                    if (!new KeyListing(objects).first(key()).contains(key())) {
+                    if (!new WrittenKeys(objects).first(key()).contains(key())) {
                         throw new StoreException(
                                 Kind.MISCONFIGURED,
                                 "The store has accepted "

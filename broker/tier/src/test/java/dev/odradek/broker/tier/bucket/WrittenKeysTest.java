@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class KeyListingTest {
+class WrittenKeysTest {
     private static List<String> keys(RecordingObjects store, String prefix, String... stored)
             throws StoreException {
         Stream.of(stored).forEach(key -> store.objects.put(key, new byte[1]));
         var keys = new ArrayList<String>();
-        new KeyListing(store).forEach(prefix, keys::add);
-        assertThat(new KeyListing(store).first(prefix)).isEqualTo(keys.stream().limit(1).toList());
+        new WrittenKeys(store).forEach(prefix, keys::add);
+        assertThat(new WrittenKeys(store).first(prefix)).isEqualTo(keys.stream().limit(1).toList());
         return keys;
     }
 

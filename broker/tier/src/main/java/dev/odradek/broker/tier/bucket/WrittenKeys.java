@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /// Lists objects by the keys with which they were written. MinIO drops the leading slashes of a
 /// key, but not those of a listing's prefix. In other stores, a key without them is another object.
-record KeyListing(ObjectStore objects) {
+record WrittenKeys(ObjectStore objects) {
     /// Returns any one key with this prefix, or none.
     List<String> first(String prefix) throws StoreException {
         String dropped = droppedStart(prefix);
