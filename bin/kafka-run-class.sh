@@ -75,7 +75,6 @@ odradek_user_options ${KAFKA_HEAP_OPTS:-} ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${KAFK
 shift "$leading_options"
 
 # Both scripts set class_path and the default options: heap, performance and the array jvm.
-odradek_jdk_workaround "$jdk"
 if [ $program = node ]; then . "$base_dir/bin/odradek-node.sh"; else . "$base_dir/bin/odradek-tool.sh"; fi
 # The user's jars come last: plug-ins and agents in libs/ of a package, then CLASSPATH. A Connect worker loads the file
 # connectors from its plugin.path.

@@ -3,6 +3,7 @@
 # Sourced by kafka-run-class.sh: sets the class path and JVM options for a node and for Odradek's commands.
 
 jdk=$(odradek_find_jdk 2>&1) || { echo "$jdk"; exit 1; }
+odradek_jdk_workaround "$jdk"
 # odradek-check.sh runs its own class with the command line that a dry run prints.
 run_class=$main_class
 [ "$dry_run" = false ] || run_class=dev.odradek.broker.check.NodeCheck

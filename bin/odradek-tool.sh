@@ -4,6 +4,7 @@
 
 # Programs may parse a tool's output, so all other messages go to standard error.
 jdk=$(odradek_find_jdk) || exit 1
+odradek_jdk_workaround "$jdk"
 odradek_fetch_tools "$base_dir" "$jdk" >&2 || exit 1
 
 # The order is fixed, because the AOT cache is valid only for a class path that starts with these jars.
