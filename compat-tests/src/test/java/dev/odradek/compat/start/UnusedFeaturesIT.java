@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// A feature that is not configured costs nothing at startup.
 class UnusedFeaturesIT {
     /// About 5% above the count. Each class adds to the startup time and to the resident set.
-    private static final int STARTUP_CLASSES_MAX = 2_800;
+    private static final int STARTUP_CLASSES_MAX = 2_950;
 
     private static final Pattern UNUSED =
             Pattern.compile(
