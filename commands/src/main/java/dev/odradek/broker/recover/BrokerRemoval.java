@@ -1,5 +1,10 @@
 package dev.odradek.broker.recover;
 
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.controller.decision.ReplicaLogs;
+import dev.odradek.controller.decision.LeaderFitness;
+import dev.odradek.controller.decision.LeaderChoice;
+import dev.odradek.controller.decision.Handovers;
 import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.PartitionIndex;
@@ -31,7 +36,7 @@ final class BrokerRemoval {
     /// knowledge. A reissued ID would make a leader drop new records as duplicates.
     private static final long PRODUCER_ID_GAP = 1_000_000_000;
 
-    /// What becomes of a partition that has a replica on a lost broker.
+    /// The state after the recovery of a partition that has a replica on a lost broker.
     enum Outcome {
         /// A surviving replica has all committed records.
         COMPLETE,
@@ -41,6 +46,19 @@ final class BrokerRemoval {
         UNDECIDED,
         /// No replica has survived.
         LOST
+    }
+
+    /// Defers each election that needs the replicas' logs to the controller, which can compare them.
+    private static final class UnreadLogs implements ReplicaLogs {
+        @Override
+        public boolean isInDoubt(Uuid topicId, int partitionId) {
+            return false;
+        }
+
+        @Override
+        public LeaderChoice choose(Ballot ballot) {
+            return new LeaderChoice.Wait(ballot.candidates());
+        }
     }
 
     private final Set<Integer> lost;
@@ -99,7 +117,14 @@ final class BrokerRemoval {
     }
 
     private void leavePartitions(int id) {
-        var view = new ClusterView(new ClusterHistory.State(image, PartitionIndex.EMPTY), configs);
+        var view =
+                new ClusterView(
+                        image,
+                        PartitionIndex.EMPTY,
+                        configs,
+                        LeaderFitness.Ratings.ALL_HEALTHY,
+                        Handovers.IMMEDIATE,
+                        new UnreadLogs());
         apply(
                 view.applyTransition(
                         ClusterView.BrokerTransition.loss(id),
@@ -115,18 +140,12 @@ final class BrokerRemoval {
         if (before.replicas().stream().noneMatch(lost::contains)) {
             return;
         }
-        PartitionRegistration now =
-                Objects.requireNonNull(
-                        Objects.requireNonNull(image.topics().topic(topic.id())).partition(index));
         List<Integer> survivors =
                 before.replicas().stream().filter(id -> hasReplica(before, id)).toList();
         Outcome outcome;
         if (survivors.stream()
                 .anyMatch(id -> before.isr().contains(id) || before.elr().contains(id))) {
             outcome = Outcome.COMPLETE;
-        } else if (now.hasLeader()) {
-            // The topic allows unclean elections.
-            outcome = Outcome.INCOMPLETE;
         } else if (survivors.size() == 1) {
             outcome = Outcome.INCOMPLETE;
             elections.add(elect(topic, index, survivors.getFirst()));

@@ -1,5 +1,7 @@
 package dev.odradek.broker.recover;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.odradek.broker.config.file.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
@@ -37,7 +39,7 @@ class BrokerRemovalTest {
     }
 
     private static BrokerRemoval remove(
-            boolean hasElr, boolean isSurvivorFenced, String replicas, String isr) {
+            boolean hasElr, boolean isUnclean, boolean isSurvivorFenced, String replicas, String isr) {
         var delta = new ImageDelta(ClusterImage.EMPTY);
         Consumer<Message> add = record -> delta.replay(VersionedRecord.of(record, 0));
         add.accept(
@@ -65,7 +67,7 @@ class BrokerRemovalTest {
                         .leader(ids(isr).getFirst()));
         var config =
                 BrokerConfig.of(
-                        QuickStart.properties(Path.of("data"), List.of("min.insync.replicas=2")));
+                        QuickStart.properties(Path.of("data"), List.of("min.insync.replicas=2", "unclean.leader.election.enable=" + isUnclean)));
         return new BrokerRemoval(
                 delta.apply(new Provenance(9, 1, 0)),
                 new TreeSet<>(List.of(2, 3)),
@@ -89,8 +91,10 @@ class BrokerRemovalTest {
     })
     void electsASurvivorUnlessThatNeedsAComparison(
             String replicas, String isr, Outcome outcome, int leader) {
-        for (boolean hasElr : List.of(true, false)) {
-            BrokerRemoval removal = remove(hasElr, false, replicas, isr);
+        for (int options = 0; options < 4; options++) {
+            boolean hasElr = options % 2 == 0;
+            boolean isUnclean = options / 2 == 0;
+            BrokerRemoval removal = remove(hasElr, isUnclean, false, replicas, isr);
             PartitionRegistration after = partition(removal);
 
             assertThat(removal.outcomes()).containsOnlyKeys(outcome);
@@ -105,9 +109,19 @@ class BrokerRemovalTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void uncleanTopicWaitsForTheFencedSurvivorThatIsInSync(boolean hasElr) {
+        BrokerRemoval removal = remove(hasElr, true, true, "241", "21");
+
+        assertThat(removal.outcomes()).containsOnlyKeys(Outcome.COMPLETE);
+        assertThat(partition(removal).hasLeader()).isFalse();
+        assertThat(partition(removal).isr()).containsExactly(1);
+    }
+
     @Test
     void fencedSurvivorLeadsOnlyOnceItHasStarted() {
-        BrokerRemoval removal = remove(true, true, "231", "23");
+        BrokerRemoval removal = remove(true, false, true, "231", "23");
 
         assertThat(LeaderlessReason.of(removal.image(), partition(removal)))
                 .isEqualTo(new LeaderlessReason(List.of(1), true, LeaderlessReason.State.FENCED));

@@ -19,17 +19,13 @@ import org.slf4j.LoggerFactory;
 /// Logs why partitions have no leader, whenever the reason changes.
 @OwnedBy("the metadata queue")
 public final class LeaderlessLogger implements MetadataPublisher.Subscriber {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderlessLogger.class);
+
     private final int nodeId;
-    private final Logger log;
     private final Map<TopicPartition, LeaderlessReason> known = new TreeMap<>();
 
     public LeaderlessLogger(int nodeId) {
-        this(nodeId, LoggerFactory.getLogger(LeaderlessLogger.class));
-    }
-
-    LeaderlessLogger(int nodeId, Logger log) {
         this.nodeId = nodeId;
-        this.log = log;
     }
 
     @Override
@@ -67,11 +63,11 @@ public final class LeaderlessLogger implements MetadataPublisher.Subscriber {
         String line =
                 "No leader for " + MetadataChangeLogger.abbreviate(partitions) + ": " + reason;
         if (reason.state() == LeaderlessReason.State.LOST) {
-            log.warn(line);
+            LOG.warn(line);
         } else if (reason.state() == LeaderlessReason.State.RUNNING
                 || !reason.brokers().contains(nodeId)) {
             // This node is fenced while it starts or stops.
-            log.info(line);
+            LOG.info(line);
         }
     }
 }

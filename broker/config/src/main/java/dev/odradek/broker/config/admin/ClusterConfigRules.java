@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the controller the validation rules and defaults of the settings table. Source: Kafka
@@ -264,7 +263,7 @@ public final class ClusterConfigRules implements ConfigDefinitions {
                         .map(each -> each.values().get(setting.name()))
                         .filter(Objects::nonNull)
                         .findFirst()
-                        .map(text -> Stream.of(text.split(",", -1)).map(String::strip).toList())
+                        .map(setting::parse)
                         .orElse(List.of()));
     }
 
