@@ -1,7 +1,6 @@
 package dev.odradek.broker.recover;
 
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.odradek.broker.config.file.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
