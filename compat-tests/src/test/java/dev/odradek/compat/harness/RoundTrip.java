@@ -22,15 +22,19 @@ public final class RoundTrip {
     /// @param expected all values of the topic
     /// @throws AssertionError if the topic contains other values
     public static void check(String bootstrap, String topic, List<String> expected) {
-        long lastOffset = produce(bootstrap, topic, expected.getLast());
-        List<String> read = consume(bootstrap, topic, expected.size(), lastOffset);
+        check(Clients.of(bootstrap), topic, expected);
+    }
+
+    public static void check(Clients clients, String topic, List<String> expected) {
+        long lastOffset = produce(clients, topic, expected.getLast());
+        List<String> read = consume(clients, topic, expected.size(), lastOffset);
         if (!read.equals(expected)) {
             throw new AssertionError("expected " + expected + ", read " + read);
         }
     }
 
-    private static long produce(String bootstrap, String topic, String value) {
-        try (var producer = Clients.of(bootstrap).with("acks", "all").producer()) {
+    private static long produce(Clients clients, String topic, String value) {
+        try (var producer = clients.with("acks", "all").producer()) {
             byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
             return producer.send(new ProducerRecord<>(topic, 0, null, bytes)).get().offset();
         } catch (ExecutionException e) {
@@ -42,12 +46,12 @@ public final class RoundTrip {
     }
 
     private static List<String> consume(
-            String bootstrap, String topic, int count, long lastOffset) {
-        var clients =
-                Clients.of(bootstrap)
+            Clients clients, String topic, int count, long lastOffset) {
+        var member =
+                clients
                         .with("group.id", "readers-" + count)
                         .with("auto.offset.reset", "earliest");
-        try (var consumer = clients.consumer()) {
+        try (var consumer = member.consumer()) {
             consumer.subscribe(List.of(topic));
             return readThrough(consumer, lastOffset);
         }

@@ -22,8 +22,8 @@ class AuthorizationPageIT {
                         .expecting("shop.carts", "prints \"Created topic\"")
                         .expecting("is Denied", "prints \"shop.returns\"");
         assertThat(page.headings()).containsExactly(GRANT, REVOKE, DENIED);
-        try (var cluster = new SecurityCluster()) {
-            PackagedMachine host = cluster.secure("authorization-page");
+        try (var cluster = new SecurityCluster("authorization-page")) {
+            PackagedMachine host = cluster.secure();
 
             host.follow(page.blocks(GRANT));
             host.follow(page.blocks(REVOKE));

@@ -25,11 +25,9 @@ class BalancingPageIT {
                 Page.read("operating/balancing.md")
                         .expecting("curl -s ", "repeat until it prints \"reason\"");
         assertThat(page.headings()).containsExactly(PREVIEW, TURN_ON, DRAIN);
-        try (var cluster = new PageCluster("balancing-page")) {
-            // The first node that starts gets the port, and any node serves the routes.
-            String http = "odradek.http.port=" + cluster.port("kafka-1:9404");
-            cluster.setUp(http + "\n" + WHOLE_DISK, "");
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before"));
+        try (var cluster = PageCluster.plaintext("balancing-page")) {
+            cluster.setUp(WHOLE_DISK, "");
+            RoundTrip.check(cluster.clients(), "orders", List.of("before"));
             PackagedMachine broker = addBroker(cluster);
 
             broker.follow(page.blocks(PREVIEW));
@@ -39,18 +37,16 @@ class BalancingPageIT {
             broker.follow(page.blocks(TURN_ON));
             broker.follow(page.blocks(DRAIN));
             cluster.awaitIsr(OFFSETS, 1, 2, 3);
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before", "after"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("before", "after"));
         }
     }
 
     private static PackagedMachine addBroker(PageCluster cluster) throws Exception {
         Page runbook = Page.read("operating/runbook-nodes.md");
         String heading = "Add a broker";
-        PackagedMachine broker = cluster.machine(4);
-        broker.write(
-                "server.properties",
-                cluster.properties(1, runbook.blocks(heading, "properties").getFirst()));
-        broker.follow(runbook.blocks("Adding and removing nodes"));
+        PackagedMachine broker = cluster.prepare(4);
+        broker.configure(runbook.blocks(heading, "properties").getFirst().replace("SASL_SSL", "PLAINTEXT"));
+        broker.follow(runbook.blocks("Prepare a machine"));
         broker.follow(runbook.blocks(heading));
         return broker;
     }

@@ -18,7 +18,7 @@ class ClusterPageIT {
         Page page = Page.read("operating/cluster.md");
         assertThat(page.headings())
                 .containsExactly(PageCluster.GENERATE, PageCluster.FORMAT, CHECK);
-        try (var cluster = new PageCluster("cluster-page")) {
+        try (var cluster = PageCluster.plaintext("cluster-page")) {
             cluster.setUp("", "");
             cluster.machine(1).follow(page.blocks(CHECK));
 
@@ -26,9 +26,9 @@ class ClusterPageIT {
             cluster.awaitIsr("orders", 1, 2, 3);
             cluster.awaitIsr("__consumer_offsets", 1, 2, 3);
 
-            RoundTrip.check(cluster.bootstrap(), "payments", List.of("one"));
+            RoundTrip.check(cluster.clients(), "payments", List.of("one"));
             cluster.machine(1).kill();
-            RoundTrip.check(cluster.bootstrap(), "payments", List.of("one", "two"));
+            RoundTrip.check(cluster.clients(), "payments", List.of("one", "two"));
         }
     }
 }

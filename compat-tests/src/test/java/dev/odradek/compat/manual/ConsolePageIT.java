@@ -41,10 +41,9 @@ class ConsolePageIT {
                 Page.read("operating/console.md")
                         .expecting("--max-life-time-period", "prints \"HMAC\"");
         assertThat(page.headings()).containsExactly(TOKENS, VIEWER);
-        try (var cluster = new SecurityCluster()) {
+        try (var cluster = new SecurityCluster("console-page")) {
             String tokens = page.blocks(TOKENS, "properties").getFirst();
-            PackagedMachine host = cluster.secure("console-page", tokens);
-            host.configure(page.blocks("Open the console locally", "properties").getFirst());
+            PackagedMachine host = cluster.secure(tokens);
             host.configure(page.blocks("Open it to other machines", "properties").getFirst());
             host.restart();
             host.awaitHttp();

@@ -80,6 +80,7 @@ final class PackagedMachine implements AutoCloseable {
             var addresses =
                     Map.of(
                             "kafka-1:9092", node.bootstrap(),
+                            ",kafka-2:9092,kafka-3:9092", "",
                             "kafka-1:9404", "127.0.0.1:" + httpPort,
                             "9404", String.valueOf(httpPort));
             // The node's log directory is `data`, so the machine's `/data` must be elsewhere.
@@ -87,6 +88,7 @@ final class PackagedMachine implements AutoCloseable {
                     new PackagedMachine(
                             node.directory().resolve("kafka-1"), replacing(addresses), Map.of());
             Files.copy(node.propertiesFile(), machine.file("etc/odradek/server.properties"));
+            machine.write("admin.properties", "");
             return machine;
         }
     }
@@ -115,6 +117,14 @@ final class PackagedMachine implements AutoCloseable {
         Files.writeString(file("etc/odradek").resolve(name), localize(text));
     }
 
+    /// Reads a properties file in `/etc/odradek`.
+    Map<String, String> read(String name) throws IOException {
+        var properties = new Properties();
+        properties.load(new StringReader(Files.readString(file("etc/odradek").resolve(name))));
+        return properties.stringPropertyNames().stream()
+                .collect(Collectors.toMap(key -> key, properties::getProperty));
+    }
+
     /// Sets the properties of a block in the node's file, and keeps the others.
     void configure(String block) throws IOException {
         var added = new Properties();
@@ -126,7 +136,7 @@ final class PackagedMachine implements AutoCloseable {
         Path file = file("etc/odradek/server.properties");
         var all = new Properties();
         if (Files.exists(file)) {
-            all.load(new StringReader(Files.readString(file)));
+            all.putAll(read("server.properties"));
         }
         all.putAll(added);
         try (var writer = Files.newBufferedWriter(file)) {

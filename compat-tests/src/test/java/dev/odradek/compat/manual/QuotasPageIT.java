@@ -20,8 +20,8 @@ class QuotasPageIT {
                 Page.read("operating/quotas.md")
                         .expecting("--describe", "prints \"producer_byte_rate=100000\"");
         assertThat(page.headings()).containsExactly(SET, CHECK, REMOVE);
-        try (var cluster = new SecurityCluster()) {
-            PackagedMachine host = cluster.secure("quotas-page");
+        try (var cluster = new SecurityCluster("quotas-page")) {
+            PackagedMachine host = cluster.secure();
             String check = page.blocks(CHECK).getFirst();
 
             host.follow(page.blocks(SET));

@@ -40,13 +40,13 @@ class RunbookDisksPageIT {
     void recoversFromOfflineFailedAndFullDisks() throws Exception {
         Page page = Page.read("operating/runbook-disks.md");
         assertThat(page.headings()).containsExactly(INTRODUCTION, FAILED, FULL, STALLED);
-        try (var cluster = new PageCluster("runbook-disks-page")) {
+        try (var cluster = PageCluster.secured("runbook-disks-page")) {
             PackagedMachine broker = cluster.machine(3);
             mountEmptyDisk(broker, "/data/1");
             mountEmptyDisk(broker, "/data/2");
             cluster.setUp(SETTINGS, "");
             cluster.create(new NewTopic("orders", 4, (short) 3));
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("before"));
             broker.follow(page.blocks(INTRODUCTION));
 
             // The page's commands apply once a stalled directory is offline, whatever the cause.
@@ -62,7 +62,7 @@ class RunbookDisksPageIT {
             assertRecovered(cluster);
 
             fillAndFreeDisk(page, cluster);
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before", "after"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("before", "after"));
         }
     }
 
@@ -96,9 +96,9 @@ class RunbookDisksPageIT {
         cluster.create(
                 new NewTopic("clicks", Map.of(0, List.of(3)))
                         .configs(Map.of("segment.bytes", "1048576", "min.insync.replicas", "1")));
-        RoundTrip.check(cluster.bootstrap(), "clicks", List.of("first"));
+        RoundTrip.check(cluster.clients(), "clicks", List.of("first"));
         var clients =
-                Clients.of(cluster.bootstrap())
+                cluster.clients()
                         .with("retries", 0)
                         .with("enable.idempotence", false);
         var record = new ProducerRecord<byte[], byte[]>("clicks", new byte[RECORD_BYTES]);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// Runs the commands of `docs/operating/runbook-nodes.md`.
 @Tag("long")
 class RunbookNodesPageIT {
-    private static final String INTRODUCTION = "Adding and removing nodes";
+    private static final String PREPARE = "Prepare a machine";
     private static final String ADD_BROKER = "Add a broker";
     private static final String REASSIGN = "Reassign partitions";
     private static final String REMOVE_BROKER = "Remove a broker";
@@ -25,29 +25,27 @@ class RunbookNodesPageIT {
         Page page = Page.read("operating/runbook-nodes.md");
         assertThat(page.headings())
                 .containsExactly(
-                        INTRODUCTION,
+                        PREPARE,
                         ADD_BROKER,
                         REASSIGN,
                         REMOVE_BROKER,
                         ADD_CONTROLLER,
                         REMOVE_CONTROLLER);
-        try (var cluster = new PageCluster("runbook-nodes-page")) {
-            cluster.setUp("", "");
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before"));
+        try (var cluster = PageCluster.secured("runbook-nodes-page")) {
+            cluster.setUp("offsets.topic.num.partitions=8\n", "");
+            RoundTrip.check(cluster.clients(), "orders", List.of("before"));
 
             addAndRemoveBroker(page, cluster);
             addAndRemoveController(page, cluster);
 
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before", "after"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("before", "after"));
         }
     }
 
     private static void addAndRemoveBroker(Page page, PageCluster cluster) throws Exception {
-        PackagedMachine broker = cluster.machine(4);
-        broker.write(
-                "server.properties",
-                cluster.properties(1, page.blocks(ADD_BROKER, "properties").getFirst()));
-        broker.follow(page.blocks(INTRODUCTION));
+        PackagedMachine broker = cluster.prepare(4);
+        broker.configure(page.blocks(ADD_BROKER, "properties").getFirst());
+        broker.follow(page.blocks(PREPARE));
         broker.follow(page.blocks(ADD_BROKER));
         broker.follow(page.blocks(REASSIGN));
         assertThat(cluster.partitions("__consumer_offsets"))
@@ -65,10 +63,9 @@ class RunbookNodesPageIT {
     }
 
     private static void addAndRemoveController(Page page, PageCluster cluster) throws Exception {
-        PackagedMachine controller = cluster.machine(5);
-        String changes = page.blocks(ADD_CONTROLLER, "properties").getFirst();
-        controller.write("server.properties", cluster.properties(1, changes));
-        controller.follow(page.blocks(INTRODUCTION));
+        PackagedMachine controller = cluster.prepare(5);
+        controller.configure(page.blocks(ADD_CONTROLLER, "properties").getFirst());
+        controller.follow(page.blocks(PREPARE));
         controller.follow(page.blocks(ADD_CONTROLLER));
         assertThat(cluster.voters()).containsExactly(1, 2, 3, 5);
 

@@ -1,5 +1,6 @@
 package dev.odradek.compat.manual;
 
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
@@ -43,8 +44,8 @@ class RunbookRecoveryPageIT {
             """
             process.roles=broker
             metadata.log.max.snapshot.interval.ms=2000
-            listeners=PLAINTEXT://kafka-2:9092
-            advertised.listeners=PLAINTEXT://kafka-2:9092
+            listeners=SASL_SSL://kafka-2:9092
+            advertised.listeners=SASL_SSL://kafka-2:9092
             """;
 
     @Test
@@ -54,28 +55,29 @@ class RunbookRecoveryPageIT {
                 .containsExactly(
                         INTRODUCTION,
                         DIRECTORY,
+                        MACHINE,
                         DAMAGE,
                         COPY,
                         TRUNCATE,
                         MAJORITY,
-                        MACHINE,
                         QUORUM_STATE,
                         PARTITION,
                         PROTECT,
                         BACKUP,
                         RESTORE);
-        try (var cluster = new PageCluster("runbook-recovery-page")) {
+        try (var cluster = PageCluster.secured("runbook-recovery-page")) {
             cluster.setUp("offsets.topic.num.partitions=4\n", "");
             cluster.machines().forEach(machine -> machine.follow(page.blocks(INTRODUCTION)));
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("one"));
 
             cluster.machine(1).follow(page.blocks(PROTECT));
             loseTwoMachines(page, cluster);
+            loseOneMachine(page, cluster);
             loseMetadataDirectory(page, cluster);
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("one", "two"));
 
             loseQuorumState(page, cluster);
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two", "three"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("one", "two", "three"));
 
             loseLastInSyncReplica(page, cluster);
             backUpAndRestore(page, cluster);
@@ -87,32 +89,30 @@ class RunbookRecoveryPageIT {
         Page page =
                 Page.read("operating/runbook-recovery.md")
                         .expecting("kafka-dump-log.sh", "prints \"partitionLeaderEpoch\"");
-        try (var cluster = new PageCluster("runbook-recovery-single-controller")) {
-            cluster.machine(1).write("server.properties", cluster.properties(1, SINGLE_CONTROLLER));
-            cluster.machine(2)
-                    .write(
-                            "server.properties",
-                            cluster.properties(2, SINGLE_CONTROLLER + BROKER_ONLY));
+        try (var cluster = PageCluster.secured("runbook-recovery-single-controller")) {
+            cluster.prepare(1).configure(SINGLE_CONTROLLER);
+            cluster.prepare(2).configure(SINGLE_CONTROLLER + BROKER_ONLY);
             formatAndStart(page, cluster.machine(1), "--standalone");
             formatAndStart(page, cluster.machine(2), "--no-initial-controllers");
             cluster.create(new NewTopic("orders", Map.of(0, List.of(2, 1))));
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("one"));
 
             copyLogOfRunningBroker(page, cluster);
             cluster.awaitIsr("orders", 1, 2);
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("one", "two"));
 
             truncateLog(page, cluster);
             cluster.awaitIsr("orders", 1, 2);
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two", "three"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("one", "two", "three"));
         }
     }
 
-    private static void formatAndStart(Page page, PackagedMachine machine, String option) {
+    private static void formatAndStart(Page page, PackagedMachine machine, String option) throws IOException {
         machine.run("echo cluster_id=b2RyYWRlay1ydW5ib29rcw >cluster.env");
         machine.follow(page.blocks(INTRODUCTION));
-        machine.run("$format " + option);
-        machine.restart();
+        String format = Page.read("operating/security.md").blocks(PageCluster.FORMAT).getFirst();
+        machine.run(format.replace("--initial-controllers $voters", option));
+        machine.awaitStarted();
     }
 
     private static void copyLogOfRunningBroker(Page page, PageCluster cluster) throws Exception {
@@ -132,7 +132,7 @@ class RunbookRecoveryPageIT {
         PackagedMachine controller = cluster.machine(1);
         PackagedMachine broker = cluster.machine(2);
         cluster.create(new NewTopic("clicks", Map.of(0, List.of(1))));
-        RoundTrip.check(cluster.bootstrap(), "clicks", List.of("stray"));
+        RoundTrip.check(cluster.clients(), "clicks", List.of("stray"));
         Matcher error = damageCreationOf("clicks", controller);
 
         controller.follow(page.blocks(DAMAGE));
@@ -169,23 +169,36 @@ class RunbookRecoveryPageIT {
 
     private static void loseTwoMachines(Page page, PageCluster cluster) throws Exception {
         cluster.machine(1).run("$quorum describe --status # repeat until MaxFollowerLag is 0");
-        for (int id : List.of(2, 3)) {
-            cluster.machine(id).kill();
-            cluster.machine(id)
-                    .run("unset service; rm -r /var/lib/odradek/metadata /data/1 /data/2");
-        }
+        cluster.destroy(2);
+        cluster.destroy(3);
 
         cluster.machine(1)
                 .run(page.blocks(MAJORITY).getFirst().replace("runuser", "echo yes | runuser"));
         cluster.machine(1).awaitStarted();
         cluster.machine(1)
                 .run(
-                        "kafka-topics.sh --bootstrap-server $brokers --describe --unavailable-partitions # prints nothing");
-        for (int id : List.of(2, 3)) {
-            cluster.machine(id)
-                    .run(page.blocks(MACHINE).getFirst().replace("$1 == 3", "$1 == " + id));
-        }
+                        "kafka-topics.sh $admin --describe --unavailable-partitions # prints nothing");
+        replaceMachine(page, cluster, 2);
+        replaceMachine(page, cluster, 3);
+        assertRecovered(cluster);
+    }
 
+    private static void loseOneMachine(Page page, PageCluster cluster) throws Exception {
+        cluster.destroy(3);
+        replaceMachine(page, cluster, 3);
+        assertRecovered(cluster);
+    }
+
+    private static void replaceMachine(Page page, PageCluster cluster, int id) throws IOException {
+        PackagedMachine machine = cluster.prepare(id);
+        machine.follow(page.blocks(INTRODUCTION));
+        machine.follow(page.blocks(MACHINE));
+        for (String block : page.blocks(DIRECTORY)) {
+            machine.run(block.replaceAll("(==|--controller-id) 3", "$1 " + id));
+        }
+    }
+
+    private static void assertRecovered(PageCluster cluster) throws Exception {
         assertThat(cluster.voters()).containsExactly(1, 2, 3);
         cluster.awaitIsr("orders", 1, 2, 3);
     }
@@ -196,8 +209,7 @@ class RunbookRecoveryPageIT {
 
         cluster.machine(3).follow(page.blocks(DIRECTORY));
 
-        assertThat(cluster.voters()).containsExactly(1, 2, 3);
-        cluster.awaitIsr("orders", 1, 2, 3);
+        assertRecovered(cluster);
     }
 
     private static void loseQuorumState(Page page, PageCluster cluster) throws Exception {
@@ -219,10 +231,10 @@ class RunbookRecoveryPageIT {
         cluster.create(
                 new NewTopic("payments", Map.of(0, List.of(2, 3)))
                         .configs(Map.of("min.insync.replicas", "1")));
-        RoundTrip.check(cluster.bootstrap(), "payments", List.of("kept"));
+        RoundTrip.check(cluster.clients(), "payments", List.of("kept"));
         cluster.machine(3).stop();
         cluster.awaitIsr("payments", 2);
-        RoundTrip.check(cluster.bootstrap(), "payments", List.of("kept", "lost"));
+        RoundTrip.check(cluster.clients(), "payments", List.of("kept", "lost"));
         cluster.machine(2).kill();
         cluster.machine(3).start();
         cluster.machine(3).awaitStarted();
@@ -237,7 +249,7 @@ class RunbookRecoveryPageIT {
         cluster.awaitIsr("__consumer_offsets", 1, 2, 3);
         cluster.machine(1)
                 .run(
-                        "kafka-get-offsets.sh --bootstrap-server $brokers --topic payments"
+                        "kafka-get-offsets.sh $admin --topic payments"
                                 + " # prints \"payments:0:1\"");
     }
 
@@ -246,13 +258,13 @@ class RunbookRecoveryPageIT {
             cluster.machines().forEach(machine -> machine.run(block));
         }
         startAll(cluster);
-        RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two", "three", "lost"));
+        RoundTrip.check(cluster.clients(), "orders", List.of("one", "two", "three", "lost"));
         cluster.machines().forEach(PackagedMachine::kill);
 
         cluster.machines().forEach(machine -> machine.follow(page.blocks(RESTORE)));
 
         cluster.machines().forEach(PackagedMachine::awaitStarted);
-        RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two", "three", "four"));
+        RoundTrip.check(cluster.clients(), "orders", List.of("one", "two", "three", "four"));
     }
 
     private static void startAll(PageCluster cluster) throws Exception {

@@ -14,14 +14,14 @@ class SecurityPageIT {
     void admitsOnlyAuthorizedClients() throws IOException {
         assertThat(Page.read("operating/security.md").headings())
                 .containsExactly(
-                        SecurityCluster.CERTIFICATES,
-                        SecurityCluster.CONFIGURE,
-                        SecurityCluster.FORMAT,
-                        SecurityCluster.ADMINISTRATOR,
+                        PageCluster.CERTIFICATES,
+                        PageCluster.SECURE,
+                        PageCluster.FORMAT,
+                        PageCluster.ADMINISTRATOR,
                         SecurityCluster.CLIENTS,
                         SecurityCluster.CHECK);
-        try (var cluster = new SecurityCluster()) {
-            PackagedMachine host = cluster.secure("security-page");
+        try (var cluster = new SecurityCluster("security-page")) {
+            PackagedMachine host = cluster.secure();
 
             // Only the authorized record was written, and all brokers replicate it.
             assertThat(host.output("kafka-get-offsets.sh $admin --topic orders"))

@@ -39,7 +39,7 @@ class TieredStoragePageIT {
             """;
     private static final String LEADER_ERRORS = "Suspending tiered storage|";
     private static final String OFFSET_AT =
-            "kafka-get-offsets.sh --bootstrap-server kafka-1:9092 --topic events --time ";
+            "kafka-get-offsets.sh $broker --topic events --time ";
 
     @Test
     void copiesSegmentAndDeletesItWhenDisabled() throws IOException {
@@ -70,7 +70,7 @@ class TieredStoragePageIT {
                         .expecting(
                                 LEADER_ERRORS,
                                 "repeat until it prints \"Offsets 1000 to 1199 of events-0\"");
-        try (var cluster = new PageCluster("tiered-storage-page-epochs")) {
+        try (var cluster = PageCluster.secured("tiered-storage-page-epochs")) {
             PackagedMachine host = cluster.machine(1);
             host.run("mkdir /data/remote");
             cluster.setUp(
@@ -85,7 +85,7 @@ class TieredStoragePageIT {
             // followers would truncate their logs once this replica leads.
             host.run(
                     """
-                    echo next | kafka-console-producer.sh --bootstrap-server kafka-2:9092 --topic events
+                    echo next | kafka-console-producer.sh ${broker/kafka-1:9092/kafka-2:9092} --topic events
                     printf '0\\n1\\n1 1000\\n' >leader-epoch-checkpoint
                     mv leader-epoch-checkpoint /data/*/logs/events-0/
                     """);
@@ -143,10 +143,10 @@ class TieredStoragePageIT {
 
     /// Creates `events` with the offsets 1000 to 1199, which the host has only in remote storage.
     private static void tierExampleOffsets(Page page, PackagedMachine host, String replicas) {
-        host.run(page.blocks(TIER).getFirst().strip() + " --replica-assignment " + replicas);
+        host.run("broker='--bootstrap-server kafka-1:9092 --command-config /etc/odradek/admin.properties'");
+        host.run(page.blocks(TIER).getFirst().strip().replace("--bootstrap-server kafka-1:9092", "$broker") + " --replica-assignment " + replicas);
         host.run(
                 """
-                broker="--bootstrap-server kafka-1:9092"
                 seq 1200 | kafka-console-producer.sh $broker --topic events
                 echo '{"version":1,"partitions":[{"topic":"events","partition":0,"offset":1000}]}' >start.json
                 kafka-delete-records.sh $broker --offset-json-file start.json

@@ -1,5 +1,6 @@
 package dev.odradek.compat.manual;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Page;
@@ -11,13 +12,14 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class TlsPageIT {
     private static final String RENEW = "Renew a certificate";
+    private static final String REPLACE = "Replace the CA";
 
     @Test
-    void renewsCertificateWithoutRestart() throws IOException {
+    void renewsCertificateAndAuthorityWithoutRestart() throws IOException {
         Page page = Page.read("operating/tls.md");
-        assertThat(page.headings()).containsExactly(RENEW);
-        try (var cluster = new SecurityCluster()) {
-            PackagedMachine host = cluster.secure("tls-page");
+        assertThat(page.headings()).containsExactly(RENEW, REPLACE);
+        try (var cluster = new SecurityCluster("tls-page")) {
+            PackagedMachine host = cluster.secure();
 
             host.follow(page.blocks(RENEW));
 
@@ -27,6 +29,35 @@ class TlsPageIT {
 
             host.run("mv /etc/odradek/node.pem.old /etc/odradek/node.pem");
             host.await("served", old);
+
+            replaceAuthority(page, cluster);
         }
+    }
+
+    private static void replaceAuthority(Page page, SecurityCluster cluster) throws IOException {
+        List<String> steps = page.blocks(REPLACE);
+        cluster.host(1).run(steps.get(0));
+        for (int id = 1; id <= 3; id++) {
+            cluster.host(id).run(steps.get(1));
+        }
+        for (int id = 1; id <= 3; id++) {
+            for (String block : page.blocks(RENEW)) {
+                cluster.host(id).run(block.replace("kafka-1", "kafka-" + id));
+            }
+        }
+        for (int id = 1; id <= 3; id++) {
+            cluster.host(id).run(steps.get(2));
+        }
+
+        // The nodes that keep running must open and accept new connections.
+        PackagedMachine first = cluster.host(1);
+        first.restart();
+        first.run(
+                """
+                kafka-topics.sh $admin --create --topic later --replica-assignment 1:2:3,2:3:1,3:1:2 --config min.insync.replicas=3
+                seq 9 | kafka-console-producer.sh $admin --topic later --sync --command-property batch.size=0 # prints nothing
+                kafka-topics.sh $admin --describe --under-replicated-partitions # repeat until it prints nothing
+                kafka-metadata-quorum.sh $admin describe --status # repeat until MaxFollowerLag is 0
+                """);
     }
 }

@@ -20,7 +20,7 @@ class UpgradingPageIT {
     private static final String INTRODUCTION = "Upgrading";
     private static final String CHECK = "Check the cluster";
     private static final String IGNORED = "Settings that earlier releases ignored";
-    private static final String RESTART = "Upgrade one node at a time";
+    private static final String RESTART = "Restart one node at a time";
     private static final String RAISE = "Raise feature levels";
     private static final String BACK = "What prevents going back";
     private static final String STREAMS = "streams.version";
@@ -32,9 +32,9 @@ class UpgradingPageIT {
                         .expecting("--at-min-isr-partitions", "prints nothing");
         assertThat(page.headings())
                 .containsExactly(INTRODUCTION, CHECK, IGNORED, RESTART, RAISE, BACK);
-        try (var cluster = new PageCluster("upgrading-page")) {
+        try (var cluster = PageCluster.secured("upgrading-page")) {
             cluster.setUp("offsets.topic.num.partitions=4\n", "--release-version 4.1");
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("before"));
             Map<String, Short> before = levels(cluster);
             assertThat(before).doesNotContainKey(STREAMS);
             PackagedMachine first = cluster.machine(1);
@@ -50,12 +50,12 @@ class UpgradingPageIT {
             first.follow(page.blocks(RAISE));
             Await.until("enabled", () -> levels(cluster).containsKey(STREAMS));
             first.run(
-                    "kafka-features.sh --bootstrap-server $brokers downgrade --unsafe --metadata 4.2"
+                    "kafka-features.sh $admin downgrade --unsafe --metadata 4.2"
                             + " # prints \"Unsupported metadata.version downgrade\"");
 
             first.follow(page.blocks(BACK));
             Await.until("disabled", () -> !levels(cluster).containsKey(STREAMS));
-            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before", "after"));
+            RoundTrip.check(cluster.clients(), "orders", List.of("before", "after"));
         }
     }
 
