@@ -18,6 +18,7 @@
 
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-commands</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-commands-mirror</artifactId><scope>test</scope></dependency>
 
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>

@@ -30,25 +30,12 @@ record BrokerCalls(PeerChannels channels, int timeoutMs) {
                                     case PeerOutcome.Failed<R> failed ->
                                             new Result<>(null, failed.reason());
                                 });
-        channels.channel("health", broker).send(api, new Once<>(request), timeoutMs, onDone);
+        channels.channel("health", broker)
+                .send(
+                        api,
+                        PeerChannel.RequestBuilder.of(request, true).failingFast(),
+                        timeoutMs,
+                        onDone);
         return result;
-    }
-
-    /// A request that fails at once if the authentication does.
-    private record Once<Q extends Message>(Q request) implements PeerChannel.RequestBuilder<Q> {
-        @Override
-        public Q build(short version) {
-            return request;
-        }
-
-        @Override
-        public boolean isOptional() {
-            return true;
-        }
-
-        @Override
-        public boolean retriesAuthentication() {
-            return false;
-        }
     }
 }

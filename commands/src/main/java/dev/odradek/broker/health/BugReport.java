@@ -1,7 +1,7 @@
 package dev.odradek.broker.health;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.admin.ConfigSource;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -32,9 +32,6 @@ record BugReport(ClusterSurvey survey, HealthReport health, Path logs) {
             List.of("server.log", "controller.log", "state-change.log", "log-cleaner.log");
     private static final int LOG_BYTES_MAX = 8 << 20;
 
-    /// The config source of a setting that nobody has set.
-    private static final byte DEFAULT_SOURCE = 5;
-
     /// The user and password in a URL, which a setting that is not sensitive may have.
     private static final Pattern URL_CREDENTIALS = Pattern.compile("(?<=://)[^/@\\s]{1,1000}@");
 
@@ -50,8 +47,8 @@ record BugReport(ClusterSurvey survey, HealthReport health, Path logs) {
             ClusterSurvey.brokers(metadata)
                     .forEach((id, address) ->
                             entries.put("broker-" + id + ".txt", configs(id, address)));
-        } catch (InvalidSettingException e) {
-            entries.put("partitions.txt", e.line());
+        } catch (IOException e) {
+            entries.put("partitions.txt", String.valueOf(e.getMessage()));
         }
         for (String name : LOG_FILES) {
             for (Path log : newestTwo(name)) {
@@ -119,7 +116,7 @@ record BugReport(ClusterSurvey survey, HealthReport health, Path logs) {
                 lines.add("Failed to describe the configs: " + ErrorCode.of(described.errorCode()));
             }
             described.configs().stream()
-                    .filter(each -> each.configSource() != DEFAULT_SOURCE)
+                    .filter(each -> each.configSource() != ConfigSource.DEFAULT.code())
                     .forEach(each ->
                             lines.add(
                                     each.name()

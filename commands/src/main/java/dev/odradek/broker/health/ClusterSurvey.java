@@ -1,7 +1,6 @@
 package dev.odradek.broker.health;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeReport;
 import dev.odradek.broker.node.NodeReportTag;
@@ -10,6 +9,7 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeLogDirsResponse;
 import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.MetadataResponse;
+import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +21,8 @@ record ClusterSurvey(BrokerCalls calls, List<PeerAddress> bootstrap) {
     private static final String NO_REPORT =
             "runs Apache Kafka or Odradek up to 1.1.0, which report no or only some problems";
 
-    /// @throws InvalidSettingException if no bootstrap server responds
-    MetadataResponse metadata(boolean withTopics) {
+    /// @throws ConnectException if no bootstrap server responds
+    MetadataResponse metadata(boolean withTopics) throws ConnectException {
         var request =
                 new MetadataRequest()
                         .topics(withTopics ? null : List.of())
@@ -41,7 +41,7 @@ record ClusterSurvey(BrokerCalls calls, List<PeerAddress> bootstrap) {
                                     ? result.failure()
                                     : "it knows no running broker"));
         }
-        throw new InvalidSettingException(
+        throw new ConnectException(
                 "No broker responds (%s). Check that the nodes run, and the settings in --command-config"
                         .formatted(String.join("; ", failures)));
     }
@@ -58,8 +58,8 @@ record ClusterSurvey(BrokerCalls calls, List<PeerAddress> bootstrap) {
         MetadataResponse metadata;
         try {
             metadata = metadata(false);
-        } catch (InvalidSettingException e) {
-            return HealthReport.unreachable(e.line());
+        } catch (ConnectException e) {
+            return HealthReport.unreachable(String.valueOf(e.getMessage()));
         }
         Map<Integer, PeerAddress> brokers = brokers(metadata);
         var pending =

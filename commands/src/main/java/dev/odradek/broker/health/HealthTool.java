@@ -9,7 +9,6 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.ClientSecurity;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.file.ServerProperties;
-import dev.odradek.broker.config.setting.HostPort;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.logging.NodeLog;
 import dev.odradek.broker.net.ClientNetwork;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import net.sourceforge.argparse4j.ArgumentParsers;
 import net.sourceforge.argparse4j.impl.Arguments;
 import net.sourceforge.argparse4j.inf.ArgumentParser;
@@ -97,7 +95,9 @@ public final class HealthTool {
 
     private static int check(Namespace options, PrintStream out, PrintStream err)
             throws BindFailedException, IOException {
-        List<PeerAddress> bootstrap = addresses(options.getString("bootstrap_server"));
+        List<PeerAddress> bootstrap =
+                ClientNetwork.addresses(
+                        "--bootstrap-server", options.getString("bootstrap_server"));
         var plugins = new Plugins();
         Map<String, String> settings =
                 options.getString("command_config") instanceof String file
@@ -138,18 +138,5 @@ public final class HealthTool {
         }
         boolean isPackage = System.getenv("LOG_DIR") == null && Files.isDirectory(PACKAGE_LOGS);
         return isPackage ? PACKAGE_LOGS : Path.of(System.getProperty("kafka.logs.dir", "logs"));
-    }
-
-    private static List<PeerAddress> addresses(String servers) {
-        return Stream.of(servers.split(","))
-                .map(server ->
-                        HostPort.parse(server.strip())
-                                .map(parsed -> new PeerAddress(parsed.host(), parsed.port()))
-                                .orElseThrow(() ->
-                                        new InvalidSettingException(
-                                                "--bootstrap-server must be a list of HOST:PORT, but contains '"
-                                                        + server
-                                                        + "'")))
-                .toList();
     }
 }

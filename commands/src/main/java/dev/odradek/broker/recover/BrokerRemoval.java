@@ -1,13 +1,12 @@
 package dev.odradek.broker.recover;
 
-import dev.odradek.wire.codec.Uuid;
-import dev.odradek.controller.decision.ReplicaLogs;
-import dev.odradek.controller.decision.LeaderFitness;
-import dev.odradek.controller.decision.LeaderChoice;
-import dev.odradek.controller.decision.Handovers;
-import dev.odradek.controller.decision.ClusterHistory;
+import dev.odradek.broker.recover.Recovery.Outcome;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.Handovers;
+import dev.odradek.controller.decision.LeaderChoice;
+import dev.odradek.controller.decision.LeaderFitness;
 import dev.odradek.controller.decision.PartitionIndex;
+import dev.odradek.controller.decision.ReplicaLogs;
 import dev.odradek.controller.spi.ConfigDefinitions;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
@@ -17,8 +16,10 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.FenceBrokerRecord;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
+import dev.odradek.wire.metadata.PartitionRecord;
 import dev.odradek.wire.metadata.ProducerIdsRecord;
 import dev.odradek.wire.metadata.UnregisterBrokerRecord;
 import java.util.ArrayList;
@@ -36,19 +37,12 @@ final class BrokerRemoval {
     /// knowledge. A reissued ID would make a leader drop new records as duplicates.
     private static final long PRODUCER_ID_GAP = 1_000_000_000;
 
-    /// The state after the recovery of a partition that has a replica on a lost broker.
-    enum Outcome {
-        /// A surviving replica has all committed records.
-        COMPLETE,
-        /// The only surviving replica may lack records, and is elected.
-        INCOMPLETE,
-        /// All surviving replicas may lack records, so their logs must be compared.
-        UNDECIDED,
-        /// No replica has survived.
-        LOST
-    }
+    /// More changes of a partition than they can have made. Clients and replicas that have seen a
+    /// higher leader epoch would ignore the new leader.
+    private static final int EPOCH_GAP = 10_000;
 
-    /// Defers each election that needs the replicas' logs to the controller, which can compare them.
+    /// Defers each election that needs the replicas' logs to the controller, which can compare
+    /// them.
     private static final class UnreadLogs implements ReplicaLogs {
         @Override
         public boolean isInDoubt(Uuid topicId, int partitionId) {
@@ -80,6 +74,7 @@ final class BrokerRemoval {
                     .forEach((index, partition) -> decide(topic, index, partition, elections));
         }
         apply(elections);
+        apply(skipEpochs());
         var skip = new ProducerIdsRecord().brokerId(-1).brokerEpoch(-1);
         apply(
                 List.of(
@@ -178,6 +173,26 @@ final class BrokerRemoval {
         }
         return new VersionedRecord(
                 record, image.features().metadataVersionOrMinimum().partitionRecordVersion());
+    }
+
+    private List<VersionedRecord> skipEpochs() {
+        var skips = new ArrayList<VersionedRecord>();
+        short version = image.features().metadataVersionOrMinimum().partitionRecordVersion();
+        for (TopicImage topic : image.topics().byName().values()) {
+            topic.partitions()
+                    .forEach((index, partition) -> {
+                        PartitionRecord record =
+                                partition
+                                        .toRecord(topic.id(), index, image.features())
+                                        .leaderEpoch(
+                                                Math.addExact(partition.leaderEpoch(), EPOCH_GAP))
+                                        .partitionEpoch(
+                                                Math.addExact(
+                                                        partition.partitionEpoch(), EPOCH_GAP));
+                        skips.add(new VersionedRecord(record, version));
+                    });
+        }
+        return skips;
     }
 
     private void apply(List<VersionedRecord> more) {

@@ -9,11 +9,9 @@ import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
-import dev.odradek.broker.config.admin.ClusterConfigRules;
 import dev.odradek.broker.config.file.ServerProperties;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.logging.NodeLog;
-import dev.odradek.broker.metadata.QuorumSetup;
 import dev.odradek.broker.metadata.StoredImage;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.NodeDirectories;
@@ -23,10 +21,10 @@ import dev.odradek.log.node.LockFile;
 import dev.odradek.log.node.LogDirectoryException;
 import dev.odradek.metadata.MetadataReplayException;
 import dev.odradek.raft.core.QuorumEndpoint;
-import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.raft.store.MetadataStore;
+import dev.odradek.wire.codec.Uuid;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -143,13 +141,10 @@ public final class RecoverTool {
         }
         Path directory = config.metadataLogDir();
         var disk = new RealDisk();
-        var key =
-                new ReplicaKey(
-                        config.nodeId(),
-                        NodeDirectories.load(disk, List.of(directory)).requireId(directory));
+        Uuid directoryId = NodeDirectories.load(disk, List.of(directory)).requireId(directory);
         checkOwner(directory);
         try (var _ = LockFile.acquire(disk, directory, "metadata.log.dir")) {
-            Recovery recovery = plan(config, key);
+            Recovery recovery = plan(config, directoryId);
             var report = new RecoveryReport(recovery, out);
             report.printPlan();
             if (options.getBoolean("dry_run")) {
@@ -173,15 +168,12 @@ public final class RecoverTool {
         }
     }
 
-    private Recovery plan(BrokerConfig config, ReplicaKey key) throws IOException {
+    private Recovery plan(BrokerConfig config, Uuid directoryId) throws IOException {
         List<Integer> named = options.getList("lost_brokers");
         try (MetadataStore store =
                 StoredImage.open(config, environment(new DryRunDisk(_ -> false, _ -> false)))) {
             return Recovery.plan(
-                    Survivor.read(store, QuorumSetup.staticVoters(config)),
-                    key,
-                    named == null ? null : Set.copyOf(named),
-                    new ClusterConfigRules(() -> config, List.of()));
+                    store, config, directoryId, named == null ? null : Set.copyOf(named));
         }
     }
 

@@ -1,6 +1,8 @@
 package dev.odradek.broker.recover;
 
-import dev.odradek.controller.spi.ConfigDefinitions;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.admin.ClusterConfigRules;
+import dev.odradek.broker.metadata.QuorumSetup;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.raft.core.ElectionState;
@@ -11,12 +13,15 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BatchCodec;
 import dev.odradek.raft.store.MetadataStore;
 import dev.odradek.raft.store.QuorumRecord;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.AbortTransactionRecord;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The voters change last, so an interrupted recovery leaves a node that elects nobody, and can be
 /// repeated.
-record Recovery(
+public record Recovery(
         Survivor survivor, VoterNode self, Set<Integer> lostBrokers, BrokerRemoval removal) {
     /// More elections than the lost controllers can have held without the survivor. Other nodes
     /// ignore a leader of an epoch below theirs.
@@ -34,12 +39,29 @@ record Recovery(
     private static final int BATCH_RECORDS = 1_000;
     private static final short DYNAMIC = 1;
 
+    /// The state after the recovery of a partition that has a replica on a lost broker.
+    public enum Outcome {
+        /// A surviving replica has all committed records.
+        COMPLETE,
+        /// The only surviving replica may lack records, and is elected.
+        INCOMPLETE,
+        /// All surviving replicas may lack records, so their logs must be compared.
+        UNDECIDED,
+        /// No replica has survived.
+        LOST
+    }
+
+    /// @param directoryId the ID of the metadata directory
     /// @param lostBrokers null for the brokers that are other voters
-    static Recovery plan(
-            Survivor survivor,
-            ReplicaKey key,
-            @Nullable Set<Integer> lostBrokers,
-            ConfigDefinitions configs) {
+    /// @throws RefusalException if the node cannot be recovered this way
+    public static Recovery plan(
+            MetadataStore store,
+            BrokerConfig config,
+            Uuid directoryId,
+            @Nullable Set<Integer> lostBrokers)
+            throws IOException {
+        Survivor survivor = Survivor.read(store, QuorumSetup.staticVoters(config));
+        var key = new ReplicaKey(config.nodeId(), directoryId);
         ClusterImage image = survivor.image();
         VoterSet voters = survivor.voters();
         if (voters.get(key.id()) == null) {
@@ -70,7 +92,12 @@ record Recovery(
                             + " controller.quorum.voters, and run this again with --lost-brokers");
         }
         var self = new VoterNode(key, voters.endpoints(key.id()), (short) 0, DYNAMIC);
+        var configs = new ClusterConfigRules(() -> config, List.of());
         return new Recovery(survivor, self, lost, new BrokerRemoval(image, lost, configs));
+    }
+
+    public Map<Outcome, List<TopicPartition>> outcomes() {
+        return removal.outcomes();
     }
 
     List<VoterNode> otherVoters() {
@@ -85,7 +112,7 @@ record Recovery(
     }
 
     /// @param store the store from which the survivor was read
-    void writeTo(MetadataStore store, long nowMs) throws IOException {
+    public void writeTo(MetadataStore store, long nowMs) throws IOException {
         if (!store.end().equals(survivor.end())) {
             throw new RefusalException(
                     "%s has changed since it was read. Run this again", store.directory());
@@ -111,14 +138,14 @@ record Recovery(
             store.log().append(batch);
         }
         store.log().flush();
+        if (store.isIncomplete()) {
+            store.markComplete();
+        }
         if (!otherVoters().isEmpty()) {
             ByteBuf batch = Unpooled.buffer();
             BatchCodec.writeControl(batch, store.end().offset(), epoch, nowMs, voterChanges());
             store.log().append(batch);
             store.log().flush();
-        }
-        if (store.isIncomplete()) {
-            store.markComplete();
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.odradek.broker.recover;
 
-import dev.odradek.broker.recover.BrokerRemoval.Outcome;
+import dev.odradek.broker.recover.Recovery.Outcome;
 import dev.odradek.wire.TopicPartition;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -36,7 +36,7 @@ record RecoveryReport(Recovery recovery, PrintStream out) {
         out.println(
                 "Brokers that remain: "
                         + list(recovery.removal().image().brokers().keySet().stream()));
-        recovery.removal().outcomes().forEach(this::printOutcome);
+        recovery.outcomes().forEach(this::printOutcome);
     }
 
     private void printOutcome(Outcome outcome, List<TopicPartition> partitions) {

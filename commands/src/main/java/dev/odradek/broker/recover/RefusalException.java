@@ -1,7 +1,7 @@
 package dev.odradek.broker.recover;
 
 /// The recovery must not run. The message tells the operator why, and what to do.
-final class RefusalException extends RuntimeException {
+public final class RefusalException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     RefusalException(String format, Object... arguments) {

@@ -1,12 +1,11 @@
 package dev.odradek.broker.recover;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.admin.ClusterConfigRules;
 import dev.odradek.broker.config.file.QuickStart;
-import dev.odradek.broker.recover.BrokerRemoval.Outcome;
+import dev.odradek.broker.recover.Recovery.Outcome;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.LeaderlessReason;
@@ -28,6 +27,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Brokers 1 and 4 survive, and 2 and 3 are lost.
 class BrokerRemovalTest {
@@ -38,7 +38,11 @@ class BrokerRemovalTest {
     }
 
     private static BrokerRemoval remove(
-            boolean hasElr, boolean isUnclean, boolean isSurvivorFenced, String replicas, String isr) {
+            boolean hasElr,
+            boolean isUnclean,
+            boolean isSurvivorFenced,
+            String replicas,
+            String isr) {
         var delta = new ImageDelta(ClusterImage.EMPTY);
         Consumer<Message> add = record -> delta.replay(VersionedRecord.of(record, 0));
         add.accept(
@@ -66,7 +70,11 @@ class BrokerRemovalTest {
                         .leader(ids(isr).getFirst()));
         var config =
                 BrokerConfig.of(
-                        QuickStart.properties(Path.of("data"), List.of("min.insync.replicas=2", "unclean.leader.election.enable=" + isUnclean)));
+                        QuickStart.properties(
+                                Path.of("data"),
+                                List.of(
+                                        "min.insync.replicas=2",
+                                        "unclean.leader.election.enable=" + isUnclean)));
         return new BrokerRemoval(
                 delta.apply(new Provenance(9, 1, 0)),
                 new TreeSet<>(List.of(2, 3)),

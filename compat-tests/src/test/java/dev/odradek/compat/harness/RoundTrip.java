@@ -45,12 +45,9 @@ public final class RoundTrip {
         }
     }
 
-    private static List<String> consume(
-            Clients clients, String topic, int count, long lastOffset) {
+    private static List<String> consume(Clients clients, String topic, int count, long lastOffset) {
         var member =
-                clients
-                        .with("group.id", "readers-" + count)
-                        .with("auto.offset.reset", "earliest");
+                clients.with("group.id", "readers-" + count).with("auto.offset.reset", "earliest");
         try (var consumer = member.consumer()) {
             consumer.subscribe(List.of(topic));
             return readThrough(consumer, lastOffset);

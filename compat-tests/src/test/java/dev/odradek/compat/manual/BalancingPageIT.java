@@ -45,7 +45,8 @@ class BalancingPageIT {
         Page runbook = Page.read("operating/runbook-nodes.md");
         String heading = "Add a broker";
         PackagedMachine broker = cluster.prepare(4);
-        broker.configure(runbook.blocks(heading, "properties").getFirst().replace("SASL_SSL", "PLAINTEXT"));
+        broker.configure(
+                runbook.blocks(heading, "properties").getFirst().replace("SASL_SSL", "PLAINTEXT"));
         broker.follow(runbook.blocks("Prepare a machine"));
         broker.follow(runbook.blocks(heading));
         return broker;

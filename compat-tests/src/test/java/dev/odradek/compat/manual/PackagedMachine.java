@@ -79,10 +79,14 @@ final class PackagedMachine implements AutoCloseable {
             int httpPort = Ports.free();
             var addresses =
                     Map.of(
-                            "kafka-1:9092", node.bootstrap(),
-                            ",kafka-2:9092,kafka-3:9092", "",
-                            "kafka-1:9404", "127.0.0.1:" + httpPort,
-                            "9404", String.valueOf(httpPort));
+                            "kafka-1:9092",
+                            node.bootstrap(),
+                            ",kafka-2:9092,kafka-3:9092",
+                            "",
+                            "kafka-1:9404",
+                            "127.0.0.1:" + httpPort,
+                            "9404",
+                            String.valueOf(httpPort));
             // The node's log directory is `data`, so the machine's `/data` must be elsewhere.
             var machine =
                     new PackagedMachine(

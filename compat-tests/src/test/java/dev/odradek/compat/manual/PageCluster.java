@@ -1,22 +1,19 @@
 package dev.odradek.compat.manual;
 
-import dev.odradek.compat.harness.Requirement;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Page;
-import dev.odradek.compat.harness.Ports;
+import dev.odradek.compat.harness.Requirement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -134,10 +131,14 @@ final class PageCluster implements AutoCloseable {
     }
 
     void writeCredentials(int id) throws IOException {
-        machine(id).write("admin.properties", security.blocks(ADMINISTRATOR, "properties client").getFirst());
+        machine(id)
+                .write(
+                        "admin.properties",
+                        security.blocks(ADMINISTRATOR, "properties client").getFirst());
     }
 
-    /// Sets properties on each machine, and restarts it as `upgrading.md` says. `$admin` must be set.
+    /// Sets properties on each machine, and restarts it as `upgrading.md` says. `$admin` must be
+    /// set.
     void restartWith(String block) throws IOException {
         List<String> restart = Page.read("operating/upgrading.md").blocks(RESTART);
         for (int id = 1; id <= 3; id++) {

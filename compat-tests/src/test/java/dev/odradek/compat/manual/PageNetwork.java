@@ -1,15 +1,16 @@
 package dev.odradek.compat.manual;
 
 import dev.odradek.compat.harness.Ports;
-import java.util.regex.Pattern;
-import java.nio.file.Path;
-import java.util.Map;
 import java.io.IOException;
-import java.util.HashMap;
-import java.nio.file.Files;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
 
-/// Maps the addresses of the manual, such as `kafka-2:9092`, to free ports of the loopback interface.
+/// Maps the addresses of the manual, such as `kafka-2:9092`, to free ports of the loopback
+/// interface.
 final class PageNetwork {
     private static final String LOOPBACK = "127.0.0.1";
     private static final Pattern ADDRESS = Pattern.compile("(kafka-\\d):(909[2-5]|9404)");
@@ -19,8 +20,8 @@ final class PageNetwork {
     private final boolean keepsHostNames;
     private final Map<String, Integer> ports = new HashMap<>();
 
-    /// @param keepsHostNames whether certificates are verified against the names of the manual. Only
-    ///   programs on the machines can resolve those.
+    /// @param keepsHostNames whether certificates are verified against the names of the manual.
+    ///   Only programs on the machines can resolve those.
     PageNetwork(Path directory, boolean keepsHostNames) throws IOException {
         this.directory = Files.createDirectories(directory);
         this.keepsHostNames = keepsHostNames;
@@ -37,8 +38,10 @@ final class PageNetwork {
     PackagedMachine newMachine(String host) throws IOException {
         var variables =
                 Map.of(
-                        "KAFKA_OPTS", "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
-                        "CURL_HOME", directory.toString());
+                        "KAFKA_OPTS",
+                        "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
+                        "CURL_HOME",
+                        directory.toString());
         String httpPort = "$1" + port(host + ":9404");
         return new PackagedMachine(
                 directory.resolve(host),
@@ -49,7 +52,8 @@ final class PageNetwork {
     String localize(String text) {
         String local =
                 ADDRESS.matcher(text)
-                        .replaceAll(address -> (keepsHostNames ? "$1" : LOOPBACK) + ":" + port(address.group()))
+                        .replaceAll(address ->
+                                (keepsHostNames ? "$1" : LOOPBACK) + ":" + port(address.group()))
                         .replace("~/kafka-ca", directory.resolve("kafka-ca").toString())
                         // OpenSSL does not read the hosts file.
                         .replaceAll("-connect kafka-\\d", "-connect " + LOOPBACK);

@@ -1,10 +1,11 @@
 package dev.odradek.compat.manual;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.compat.harness.Page;
 import java.io.IOException;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Runs the commands of `docs/operating/runbook-alerts.md`.
 @Tag("long")
@@ -17,7 +18,7 @@ class RunbookAlertsPageIT {
     void checksASecuredCluster() throws IOException {
         Page page =
                 Page.read("operating/runbook-alerts.md")
-                        .expecting("odradek-health.sh", "repeat until it prints \"No problem\"")
+                        .expecting("odradek-health.sh", "repeat until it prints \"HEALTHY\"")
                         .expecting("/health/ready", "repeat until it prints \"200\"")
                         .expecting("/health/quorum", "prints \"connected\"");
         assertThat(page.headings()).containsExactly(INTRODUCTION, DOWN, ISOLATED);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.compat.harness.Await;
-import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.RoundTrip;
 import java.util.List;
@@ -97,10 +96,7 @@ class RunbookDisksPageIT {
                 new NewTopic("clicks", Map.of(0, List.of(3)))
                         .configs(Map.of("segment.bytes", "1048576", "min.insync.replicas", "1")));
         RoundTrip.check(cluster.clients(), "clicks", List.of("first"));
-        var clients =
-                cluster.clients()
-                        .with("retries", 0)
-                        .with("enable.idempotence", false);
+        var clients = cluster.clients().with("retries", 0).with("enable.idempotence", false);
         var record = new ProducerRecord<byte[], byte[]>("clicks", new byte[RECORD_BYTES]);
         try (var producer = clients.producer()) {
             assertThatThrownBy(() -> fill(producer, record))

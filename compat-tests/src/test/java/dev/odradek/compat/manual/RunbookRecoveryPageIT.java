@@ -1,11 +1,11 @@
 package dev.odradek.compat.manual;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.RoundTrip;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +107,8 @@ class RunbookRecoveryPageIT {
         }
     }
 
-    private static void formatAndStart(Page page, PackagedMachine machine, String option) throws IOException {
+    private static void formatAndStart(Page page, PackagedMachine machine, String option)
+            throws IOException {
         machine.run("echo cluster_id=b2RyYWRlay1ydW5ib29rcw >cluster.env");
         machine.follow(page.blocks(INTRODUCTION));
         String format = Page.read("operating/security.md").blocks(PageCluster.FORMAT).getFirst();
@@ -177,7 +178,7 @@ class RunbookRecoveryPageIT {
         cluster.machine(1).awaitStarted();
         cluster.machine(1)
                 .run(
-                        "kafka-topics.sh $admin --describe --unavailable-partitions # prints nothing");
+                        "kafka-topics.sh $admin --describe --unavailable-partitions | grep Topic: # prints nothing");
         replaceMachine(page, cluster, 2);
         replaceMachine(page, cluster, 3);
         assertRecovered(cluster);
@@ -248,9 +249,7 @@ class RunbookRecoveryPageIT {
         cluster.awaitIsr("payments", 2, 3);
         cluster.awaitIsr("__consumer_offsets", 1, 2, 3);
         cluster.machine(1)
-                .run(
-                        "kafka-get-offsets.sh $admin --topic payments"
-                                + " # prints \"payments:0:1\"");
+                .run("kafka-get-offsets.sh $admin --topic payments" + " # prints \"payments:0:1\"");
     }
 
     private static void backUpAndRestore(Page page, PageCluster cluster) throws Exception {

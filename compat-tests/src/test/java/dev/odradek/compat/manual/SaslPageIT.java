@@ -1,11 +1,11 @@
 package dev.odradek.compat.manual;
 
-import dev.odradek.compat.harness.RoundTrip;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Page;
+import dev.odradek.compat.harness.RoundTrip;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +54,8 @@ class SaslPageIT {
             cluster.awaitIsr("orders", 1, 2, 3);
             RoundTrip.check(cluster.clients(), "orders", List.of("before", "after"));
             cluster.machine(1)
-                    .run("grep 'Failed authentication' ../kafka-?/var/log/odradek/server.log* # prints nothing");
+                    .run(
+                            "grep 'Failed authentication' ../kafka-?/var/log/odradek/server.log* # prints nothing");
         }
     }
 }

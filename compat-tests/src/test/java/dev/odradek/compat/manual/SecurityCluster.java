@@ -1,23 +1,10 @@
 package dev.odradek.compat.manual;
 
-import dev.odradek.compat.harness.Folders;
-import dev.odradek.compat.harness.Home;
-import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Page;
-import dev.odradek.compat.harness.Ports;
-import dev.odradek.compat.harness.Requirement;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.StringJoiner;
-import org.apache.kafka.common.Uuid;
 
-/// The cluster of `operating/security.md` with its topic and users, which several other pages continue.
+/// The cluster of `operating/security.md` with its topic and users, which several other pages
+/// continue.
 final class SecurityCluster implements AutoCloseable {
     static final String CLIENTS = "Add a producer and a consumer";
     static final String CHECK = "Check access";

@@ -1,16 +1,17 @@
 package dev.odradek.compat.manual;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import dev.odradek.compat.harness.RoundTrip;
-import dev.odradek.compat.harness.Page;
-import java.util.List;
-import dev.odradek.compat.harness.Clients;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Clients;
+import dev.odradek.compat.harness.Page;
+import dev.odradek.compat.harness.RoundTrip;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Runs the steps of `docs/operating/security-migration.md`.
 @Tag("long")
@@ -33,7 +34,11 @@ class SecurityMigrationPageIT {
                 cluster.machine(id).follow(page.blocks(PREPARE));
             }
 
-            restartUnderLoad(cluster, cluster.clients(), "open", cluster.securitySettings() + settings(page, OPEN));
+            restartUnderLoad(
+                    cluster,
+                    cluster.clients(),
+                    "open",
+                    cluster.securitySettings() + settings(page, OPEN));
             restartUnderLoad(cluster, cluster.clients(), "move", settings(page, NODES));
             for (int id = 1; id <= 3; id++) {
                 cluster.writeCredentials(id);
@@ -57,14 +62,18 @@ class SecurityMigrationPageIT {
         return page.blocks(heading, "properties").getFirst();
     }
 
-    /// Restarts all nodes while a producer writes to a new topic, which must then have each record once.
-    private static void restartUnderLoad(PageCluster cluster, Clients clients, String topic, String settings) throws Exception {
+    /// Restarts all nodes while a producer writes to a new topic, which must then have each record
+    /// once.
+    private static void restartUnderLoad(
+            PageCluster cluster, Clients clients, String topic, String settings) throws Exception {
         var written = new ArrayList<String>();
-        var restart = new FutureTask<>(() -> {
-            cluster.restartWith(settings);
-            return "last";
-        });
-        try (var producer = clients.with("linger.ms", 50).with("delivery.timeout.ms", 30_050).textProducer()) {
+        var restart =
+                new FutureTask<>(() -> {
+                    cluster.restartWith(settings);
+                    return "last";
+                });
+        try (var producer =
+                clients.with("linger.ms", 50).with("delivery.timeout.ms", 30_050).textProducer()) {
             Thread.ofPlatform().daemon().start(restart);
             while (!restart.isDone()) {
                 String value = String.valueOf(written.size());

@@ -38,8 +38,7 @@ class TieredStoragePageIT {
             rlmm.config.remote.log.metadata.topic.num.partitions=1
             """;
     private static final String LEADER_ERRORS = "Suspending tiered storage|";
-    private static final String OFFSET_AT =
-            "kafka-get-offsets.sh $broker --topic events --time ";
+    private static final String OFFSET_AT = "kafka-get-offsets.sh $broker --topic events --time ";
 
     @Test
     void copiesSegmentAndDeletesItWhenDisabled() throws IOException {
@@ -143,8 +142,15 @@ class TieredStoragePageIT {
 
     /// Creates `events` with the offsets 1000 to 1199, which the host has only in remote storage.
     private static void tierExampleOffsets(Page page, PackagedMachine host, String replicas) {
-        host.run("broker='--bootstrap-server kafka-1:9092 --command-config /etc/odradek/admin.properties'");
-        host.run(page.blocks(TIER).getFirst().strip().replace("--bootstrap-server kafka-1:9092", "$broker") + " --replica-assignment " + replicas);
+        host.run(
+                "broker='--bootstrap-server kafka-1:9092 --command-config /etc/odradek/admin.properties'");
+        host.run(
+                page.blocks(TIER)
+                                .getFirst()
+                                .strip()
+                                .replace("--bootstrap-server kafka-1:9092", "$broker")
+                        + " --replica-assignment "
+                        + replicas);
         host.run(
                 """
                 seq 1200 | kafka-console-producer.sh $broker --topic events

@@ -1,10 +1,10 @@
 package dev.odradek.compat.manual;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Page;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a node tells a service manager that waits for it, as systemd does with `Type=notify`.
+/// Tests the notifications to a service manager, which systemd awaits with `Type=notify`.
 class ServiceNotificationIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String RECEIVER =

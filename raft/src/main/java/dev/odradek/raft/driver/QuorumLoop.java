@@ -335,7 +335,10 @@ final class QuorumLoop {
                 }
                 case Effect.Flush _ -> logEffects.flush();
                 case Effect.MarkComplete _ -> store.markComplete();
-                case Effect.Truncate e -> store.log().truncateTo(e.endOffset());
+                case Effect.Truncate e -> {
+                    store.checkLeaderContinuesAt(e.endOffset());
+                    store.log().truncateTo(e.endOffset());
+                }
                 case Effect.MoveHighWatermark e -> {
                     store.log().highWatermark(e.offset());
                     highWatermark = e.offset();
@@ -346,7 +349,10 @@ final class QuorumLoop {
                 case Effect.SendResponse e -> pendingResponses.respond(e);
                 case Effect.Send e -> send(e);
                 case Effect.Warn e -> warnings.warn(e.message());
-                case Effect.BeginDownload e -> logEffects.beginDownload(e.id());
+                case Effect.BeginDownload e -> {
+                    store.checkLeaderContinuesAt(e.id().offset());
+                    logEffects.beginDownload(e.id());
+                }
                 case Effect.StoreDownload e ->
                         logEffects.storeDownload(e.id(), e.position(), e.bytes());
                 case Effect.FinishDownload e -> logEffects.finishDownload(e.id(), core.voters());

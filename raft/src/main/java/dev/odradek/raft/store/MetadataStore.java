@@ -239,6 +239,20 @@ public final class MetadataStore implements LogView, AutoCloseable {
         }
     }
 
+    /// Checks the offset from which the leader's records are about to replace the local ones.
+    ///
+    /// @throws MetadataFileException if a snapshot has later records. The node would otherwise keep
+    ///   their effects, and skip the leader's records at the same offsets.
+    public void checkLeaderContinuesAt(long offset) {
+        if (latestSnapshot() instanceof OffsetAndEpoch latest && offset < latest.offset()) {
+            throw new MetadataFileException(
+                    directory,
+                    "it has committed records up to offset %d that the quorum's leader lacks, as after a recovery from a lost majority"
+                            .formatted(latest.offset()),
+                    "move this directory to a backup, and start the node again");
+        }
+    }
+
     /// Replaces the log with a snapshot that was fetched because the log ended before it.
     public void replaceLogWith(OffsetAndEpoch id) throws IOException {
         snapshots.add(id);

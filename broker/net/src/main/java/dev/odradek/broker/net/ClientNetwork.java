@@ -1,6 +1,7 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
@@ -8,6 +9,7 @@ import dev.odradek.broker.config.ClientSecurity;
 import dev.odradek.broker.config.ClientTerms;
 import dev.odradek.broker.config.LiveThreadCounts;
 import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.setting.HostPort;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.net.listener.BindFailedException;
@@ -18,6 +20,7 @@ import dev.odradek.broker.security.assembly.SecurityPlugins;
 import dev.odradek.metadata.ClusterImage;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The network of a command that is a client of clusters. It has one event loop for requests, and
 /// binds no listener.
@@ -75,6 +78,31 @@ public final class ClientNetwork implements AutoCloseable {
 
     public HttpHost http() {
         return network;
+    }
+
+    /// Parses a list of `HOST:PORT`.
+    ///
+    /// @param name the setting or option, for messages
+    /// @throws InvalidSettingException if there is no server, or an address is invalid
+    public static List<PeerAddress> addresses(String name, String servers) {
+        List<PeerAddress> addresses =
+                Stream.of(servers.split(","))
+                        .filter(server -> !server.isBlank())
+                        .map(server -> address(name, server))
+                        .toList();
+        if (addresses.isEmpty()) {
+            throw new InvalidSettingException(name + " is not set");
+        }
+        return addresses;
+    }
+
+    private static PeerAddress address(String name, String server) {
+        return HostPort.parse(server.strip())
+                .map(parsed -> new PeerAddress(parsed.host(), parsed.port()))
+                .orElseThrow(() ->
+                        new InvalidSettingException(
+                                "%s must be a list of HOST:PORT, but contains '%s'"
+                                        .formatted(name, server)));
     }
 
     @Override

@@ -59,6 +59,27 @@ public interface PeerChannel extends AutoCloseable {
             return true;
         }
 
+        /// Returns this request, but it fails as soon as TLS or SASL does.
+        default RequestBuilder<Q> failingFast() {
+            RequestBuilder<Q> request = this;
+            return new RequestBuilder<>() {
+                @Override
+                public Q build(short version) {
+                    return request.build(version);
+                }
+
+                @Override
+                public boolean isOptional() {
+                    return request.isOptional();
+                }
+
+                @Override
+                public boolean retriesAuthentication() {
+                    return false;
+                }
+            };
+        }
+
         /// Returns a builder that uses `request` for every version.
         ///
         /// @param isOptional see [#isOptional]

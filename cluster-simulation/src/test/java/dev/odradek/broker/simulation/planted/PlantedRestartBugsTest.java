@@ -5,6 +5,7 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.simulation.scripted.HangingScheduleTest;
+import dev.odradek.broker.simulation.scripted.LostMajorityScheduleTest;
 import dev.odradek.broker.simulation.scripted.MoveScheduleTest;
 import dev.odradek.broker.simulation.scripted.RestartScheduleTest;
 import dev.odradek.broker.simulation.scripted.RestartWorld;
@@ -87,11 +88,30 @@ class PlantedRestartBugsTest extends PlantedBugSuite {
                                             "isSuspect"))
                             .foundBy(HangingScheduleTest.NO_COMMIT_ABORTED, 1, BUILD));
 
+    private static final List<PlantedBug> IN_RECOVERIES =
+            List.of(
+                    bug(148, "RECOVERY_REUSES_LEADER_EPOCHS")
+                            .describedAs(
+                                    "a replica that has seen a later epoch cannot follow the recovered leader")
+                            .plantedBy(
+                                    dropCall("broker.recover.BrokerRemoval", "skipEpochs", "add"))
+                            .foundBy(LostMajorityScheduleTest.ENDS_WITH_LEADERS, 1, BUILD),
+                    bug(148, "BROKER_KEEPS_A_LATER_SNAPSHOT")
+                            .describedAs(
+                                    "a broker with newer metadata than the recovered quorum skips the recovery's records")
+                            .plantedBy(
+                                    dropCall(
+                                            "raft.driver.QuorumLoop",
+                                            "perform",
+                                            "checkLeaderContinuesAt"))
+                            .foundBy(LostMajorityScheduleTest.ENDS_WITH_LEADERS, 36, BUILD));
+
     @Override
     protected List<Simulation> simulations() {
         return List.of(
                 new Simulation(RestartScheduleTest::run, SEEDS_MAX, BUGS),
                 new Simulation(MoveScheduleTest::run, SEEDS_MAX, IN_MOVES),
-                new Simulation(HangingScheduleTest::run, SEEDS_MAX, IN_TRANSACTIONS));
+                new Simulation(HangingScheduleTest::run, SEEDS_MAX, IN_TRANSACTIONS),
+                new Simulation(LostMajorityScheduleTest::run, SEEDS_MAX, IN_RECOVERIES));
     }
 }

@@ -1,34 +1,19 @@
 package dev.odradek.broker.simulation.scripted;
 
-import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.simulation.client.ClientBatch;
 import dev.odradek.broker.simulation.client.ClusterAdmin;
 import dev.odradek.broker.simulation.cluster.SimCluster;
-import dev.odradek.broker.simulation.invariant.ReplicaContents;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ClusterPlan;
 import dev.odradek.broker.simulation.node.ClusterSetup;
-import dev.odradek.log.AppendOutcome;
-import dev.odradek.log.PartitionLog;
-import dev.odradek.log.ReadBound;
-import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.NamedInvariant;
-import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
-import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.record.BatchScanner;
-import dev.odradek.wire.record.RecordCursor;
-import io.netty.buffer.ByteBuf;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -50,8 +35,7 @@ public final class RestartWorld {
     private final SimCluster cluster;
     private final ClusterAdmin admin;
     private final List<ClusterNode> nodes;
-    private final Map<Long, Long> acknowledgedOffsets = new TreeMap<>();
-    private long nextValue;
+    private final DirectWrites writes = new DirectWrites();
 
     RestartWorld(long seed, boolean hasElr, Map<String, String> settings, List<Integer> replicas) {
         var setup =
@@ -84,33 +68,9 @@ public final class RestartWorld {
     ///
     /// @return the number of records that have been acknowledged so far
     int write(int count) {
-        for (ClusterNode node : nodes) {
-            for (Partition partition : node.partitions()) {
-                TaskQueue producer = node.machine.process().queue("producer", count);
-                for (int i = 0; i < count; i++) {
-                    producer.execute(() -> append(partition, nextValue++));
-                }
-            }
-        }
+        writes.send(nodes, count);
         tasks.runForMs(100);
-        return acknowledgedOffsets.size();
-    }
-
-    private void append(Partition partition, long value) {
-        ByteBuf batch =
-                new ClientBatch(null, -1, (short) -1, -1, value, 1)
-                        .records(SimClock.WALL_START_MS)
-                        .buffer();
-        if (partition.append(batch, AppendOrigin.CLIENT, true)
-                instanceof AppendOutcome.Appended appended) {
-            partition.whenCommitted(
-                    appended.lastOffset() + 1,
-                    error -> {
-                        if (error == ErrorCode.NONE) {
-                            acknowledgedOffsets.put(value, appended.lastOffset());
-                        }
-                    });
-        }
+        return writes.acknowledged().size();
     }
 
     /// Kills a node whose next process cannot tell that from a power loss, as in a new container.
@@ -158,31 +118,8 @@ public final class RestartWorld {
                                 && partition().isr().containsAll(partition().replicas()));
         tasks.runForMs(2_000);
         for (int replica : partition().replicas()) {
-            Map<Long, Long> stored =
-                    storedOffsets(node(replica).partitions().iterator().next().log());
-            acknowledgedOffsets.forEach((value, offset) ->
-                    ViolationException.check(
-                            offset.equals(stored.get(value)),
-                            ACKNOWLEDGED_RECORDS_SURVIVE,
-                            "broker %d lacks record %d at offset %d",
-                            replica,
-                            value,
-                            offset));
+            DirectWrites.checkStored(
+                    node(replica), writes.acknowledged(), ACKNOWLEDGED_RECORDS_SURVIVE);
         }
-    }
-
-    private static Map<Long, Long> storedOffsets(PartitionLog log) {
-        var offsets = new HashMap<Long, Long>();
-        var cursor = new RecordCursor(1024);
-        var scanner =
-                new BatchScanner()
-                        .over(ReplicaContents.read(log, ReadBound.LOG_END, log.logEndOffset()));
-        while (scanner.next()) {
-            cursor.open(scanner.batch());
-            while (cursor.next()) {
-                offsets.put(cursor.buffer().getLong(cursor.valueAt()), cursor.offset());
-            }
-        }
-        return offsets;
     }
 }

@@ -2,16 +2,15 @@ package dev.odradek.broker.mirror.cli;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.config.ClientSecurity;
-import dev.odradek.broker.config.setting.HostPort;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.net.ClientNetwork;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The Kafka client properties of one cluster.
 ///
@@ -24,24 +23,8 @@ record ClientFile(Path path, Map<String, String> settings) {
     ///
     /// @throws InvalidSettingException if there is no server, or an address is invalid
     List<PeerAddress> bootstrap() {
-        List<PeerAddress> servers =
-                Stream.of(settings.getOrDefault("bootstrap.servers", "").split(","))
-                        .filter(server -> !server.isBlank())
-                        .map(ClientFile::address)
-                        .toList();
-        if (servers.isEmpty()) {
-            throw new InvalidSettingException("bootstrap.servers is not set");
-        }
-        return servers;
-    }
-
-    private static PeerAddress address(String server) {
-        return HostPort.parse(server.strip())
-                .map(parsed -> new PeerAddress(parsed.host(), parsed.port()))
-                .orElseThrow(() ->
-                        new InvalidSettingException(
-                                "bootstrap.servers must be a list of HOST:PORT, but contains '%s'"
-                                        .formatted(server)));
+        return ClientNetwork.addresses(
+                "bootstrap.servers", settings.getOrDefault("bootstrap.servers", ""));
     }
 
     /// Returns the likely mistakes that would otherwise show only as a failed connection. They name

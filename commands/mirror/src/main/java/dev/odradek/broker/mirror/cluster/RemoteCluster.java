@@ -159,7 +159,7 @@ public final class RemoteCluster implements AutoCloseable {
         }
         var result = new CompletableFuture<PeerOutcome<R>>();
         channels.computeIfAbsent(broker, _ -> open(broker, BY_NAME))
-                .send(api, new FailFast<>(request), TIMEOUT_MS, result::complete);
+                .send(api, request.failingFast(), TIMEOUT_MS, result::complete);
         return result.thenApply(outcome -> response(broker, api, outcome));
     }
 
@@ -296,24 +296,6 @@ public final class RemoteCluster implements AutoCloseable {
     @Override
     public String toString() {
         return isSource ? "source" : "target";
-    }
-
-    private record FailFast<Q extends Message>(RequestBuilder<Q> request)
-            implements RequestBuilder<Q> {
-        @Override
-        public Q build(short version) {
-            return request.build(version);
-        }
-
-        @Override
-        public boolean isOptional() {
-            return request.isOptional();
-        }
-
-        @Override
-        public boolean retriesAuthentication() {
-            return false;
-        }
     }
 
     private record ReadOnlyChannel(PeerChannel channel) implements PeerChannel {

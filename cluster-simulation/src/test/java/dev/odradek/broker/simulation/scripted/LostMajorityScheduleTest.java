@@ -1,0 +1,342 @@
+package dev.odradek.broker.simulation.scripted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.HandleCache;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.metadata.StoredImage;
+import dev.odradek.broker.recover.Recovery;
+import dev.odradek.broker.recover.Recovery.Outcome;
+import dev.odradek.broker.recover.RefusalException;
+import dev.odradek.broker.simulation.client.ClusterAdmin;
+import dev.odradek.broker.simulation.cluster.SimCluster;
+import dev.odradek.broker.simulation.node.ClusterNode;
+import dev.odradek.broker.simulation.node.ClusterPlan;
+import dev.odradek.broker.simulation.node.ClusterSetup;
+import dev.odradek.broker.simulation.scripted.DirectWrites.Written;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.raft.record.OffsetAndEpoch;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.raft.store.BatchCodec;
+import dev.odradek.raft.store.MetadataStore;
+import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.NodeCrashed;
+import dev.odradek.sim.Seeds;
+import dev.odradek.sim.SimDisk;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.metadata.BeginTransactionRecord;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Loses two of three voters for good, at a random point of a run with cut links, and follows the
+/// runbook for a lost majority. Node 4 is only a broker.
+@Tag("extended")
+public class LostMajorityScheduleTest {
+    public static final NamedInvariant ENDS_WITH_LEADERS =
+            NamedInvariant.of("RecoveryEndsWithLeaders");
+
+    private static final ClusterPlan PLAN = new ClusterPlan(3, true, 4, 3, 1, true, 5_000);
+    private static final Path LOG = ClusterSetup.METADATA_DIR.resolve("__cluster_metadata-0");
+    private static final int BROKER = 4;
+    private static final int STEPS = 15;
+    private static final int DISK_CALLS_MAX = 60;
+    private static final long TIMEOUT_MS = 60_000;
+
+    @Test
+    void survivorEndsWithLeadersAndLosesOnlyWhatThePlanNames() {
+        Seeds.forEach(10, LostMajorityScheduleTest::run);
+    }
+
+    public static void run(long seed) {
+        new Outage(new SplittableRandom(seed)).run();
+    }
+
+    private static final class Outage {
+        private final SplittableRandom random;
+        private final SimCluster cluster;
+        private final ClusterAdmin admin;
+        private final ClusterNode survivor;
+        private final ClusterNode broker;
+        private final DirectWrites writes = new DirectWrites();
+
+        /// By metadata offset, the number of records that were acknowledged before any node had
+        /// applied a later one.
+        private final TreeMap<Long, Integer> acknowledgedUpTo = new TreeMap<>(Map.of(-1L, 0));
+
+        private @Nullable Map<Outcome, List<TopicPartition>> plan;
+
+        Outage(SplittableRandom random) {
+            this.random = random;
+            var setup =
+                    new ClusterSetup(PLAN)
+                            .with(
+                                    Map.of(
+                                            "metadata.log.dir",
+                                                    ClusterSetup.METADATA_DIR.toString(),
+                                            "metadata.log.max.record.bytes.between.snapshots",
+                                                    random.nextBoolean() ? "1000" : "1000000",
+                                            "min.insync.replicas",
+                                                    random.nextBoolean() ? "1" : "2"));
+            if (random.nextBoolean()) {
+                setup.withOnly(MetadataVersion.LATEST_PRODUCTION);
+            }
+            cluster = SimCluster.started(setup, random.nextLong());
+            admin = cluster.newAdmin(_ -> {});
+            survivor = cluster.node(random.nextInt(1, BROKER));
+            broker = cluster.node(BROKER);
+        }
+
+        void run() {
+            admin.createTopic(
+                    "t",
+                    List.of(
+                            List.of(1, 2, 3),
+                            List.of(2, 3, 4),
+                            List.of(3, 4, 1),
+                            List.of(4, 1, 2)));
+            admin.createTopic("pairs", List.of(List.of(2, 3), List.of(1, 4)));
+            cluster.timeline.await(
+                    () -> survivor.image().topics().byName().size() == 2, "the topics exist");
+            for (int step = random.nextInt(STEPS); step >= 0; step--) {
+                disturb();
+            }
+            List<ClusterNode> remaining = List.of(survivor, broker);
+            cluster.fleet.all().stream()
+                    .filter(node -> !remaining.contains(node))
+                    .forEach(cluster.fleet::lose);
+            cluster.network.unblockAll();
+            cluster.tasks.runForMs(random.nextLong(10_000));
+            remaining.forEach(node -> node.machine.kill());
+
+            long knownOffset;
+            try {
+                knownOffset = prepareLog();
+                if (random.nextBoolean()) {
+                    recoverUntilCrash();
+                }
+                recoverUnlessFinished();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            broker.expectFailures(this::removeLogIfAhead);
+            remaining.forEach(ClusterNode::start);
+            check(
+                    writes.acknowledged()
+                            .subList(0, acknowledgedUpTo.floorEntry(knownOffset).getValue()));
+        }
+
+        private void disturb() {
+            int id = random.nextInt(1, BROKER + 1);
+            switch (random.nextInt(4)) {
+                case 0 -> cluster.network.unblockAll();
+                case 1 -> cluster.cut(id, id % BROKER + 1);
+                case 2 ->
+                        IntStream.rangeClosed(1, BROKER)
+                                .filter(other -> other != id)
+                                .forEach(other -> cluster.cut(id, other));
+                default ->
+                        admin.alter(
+                                "t",
+                                Map.of("retention.ms", "9" + random.nextInt(1 << 29, 1 << 30)));
+            }
+            cluster.tasks.runForMs(random.nextLong(random.nextBoolean() ? 50 : 12_000));
+            writes.send(cluster.state.nodes(), 2);
+            cluster.tasks.runForMs(100);
+            acknowledgedUpTo.put(lastApplied(cluster.state.nodes()), writes.acknowledged().size());
+        }
+
+        private static long lastApplied(List<ClusterNode> nodes) {
+            return nodes.stream()
+                    .mapToLong(node -> node.lastImage().provenance().offset())
+                    .max()
+                    .orElseThrow();
+        }
+
+        /// @return the last offset of the survivor's metadata log that is known to be committed
+        private long prepareLog() throws IOException {
+            ClusterNode source = survivor;
+            switch (random.nextInt(4)) {
+                case 0 -> loseEndOfLog();
+                case 1 -> beginTransaction();
+                case 2 -> {
+                    if (end(broker).compareTo(end(survivor)) > 0) {
+                        copyLogOfBroker();
+                        source = broker;
+                    }
+                }
+                default -> {}
+            }
+            return Math.min(lastApplied(List.of(source)), end(survivor).offset() - 1);
+        }
+
+        private void loseEndOfLog() throws IOException {
+            SimDisk disk = survivor.machine.disk();
+            Path segment =
+                    LOG.resolve(
+                            disk.peekNames(LOG).stream()
+                                    .filter(name -> name.endsWith(".log"))
+                                    .max(Comparator.naturalOrder())
+                                    .orElseThrow());
+            byte[] bytes = Objects.requireNonNull(disk.peek(segment));
+            disk.mount()
+                    .writeAtomically(
+                            segment,
+                            Arrays.copyOf(
+                                    bytes, Math.max(0, bytes.length - random.nextInt(1, 500))));
+        }
+
+        private void beginTransaction() throws IOException {
+            try (MetadataStore store = open(survivor)) {
+                ByteBuf batch = Unpooled.buffer();
+                var begin = VersionedRecord.of(new BeginTransactionRecord(), 0);
+                BatchCodec.writeData(
+                        batch,
+                        store.end().offset(),
+                        store.end().epoch(),
+                        cluster.clock.wallMs(),
+                        List.of(begin));
+                store.log().append(batch);
+                store.log().flush();
+            }
+        }
+
+        private void copyLogOfBroker() throws IOException {
+            Disk disk = survivor.machine.disk().mount();
+            for (String name : survivor.machine.disk().peekNames(LOG)) {
+                if (!name.equals("quorum-state")) {
+                    disk.delete(LOG.resolve(name));
+                }
+            }
+            for (String name : broker.machine.disk().peekNames(LOG)) {
+                if (!name.equals("quorum-state")) {
+                    disk.writeAtomically(
+                            LOG.resolve(name),
+                            Objects.requireNonNull(broker.machine.disk().peek(LOG.resolve(name))));
+                }
+            }
+        }
+
+        private OffsetAndEpoch end(ClusterNode node) throws IOException {
+            try (MetadataStore store = open(node)) {
+                return store.end();
+            }
+        }
+
+        private MetadataStore open(ClusterNode node) throws IOException {
+            var environment =
+                    new NodeEnvironment(
+                            cluster.clock,
+                            cluster.tasks,
+                            new HandleCache(node.machine.disk().mount(), 1_000),
+                            random);
+            return StoredImage.open(cluster.setup.config(node.id), environment);
+        }
+
+        private void recoverUntilCrash() throws IOException {
+            SimDisk disk = survivor.machine.disk();
+            try {
+                recover(() -> disk.crashIn(random.nextInt(1, DISK_CALLS_MAX)));
+            } catch (NodeCrashed _) {
+                // The operator runs the command again.
+            }
+            disk.cancelCrash();
+            disk.cutPower();
+        }
+
+        private void recoverUnlessFinished() throws IOException {
+            try {
+                recover(() -> {});
+            } catch (RefusalException e) {
+                assertThat(e).hasMessageContaining("already the only voter");
+            }
+        }
+
+        private void recover(Runnable beforeWriting) throws IOException {
+            try (MetadataStore store = open(survivor)) {
+                Recovery recovery =
+                        Recovery.plan(
+                                store,
+                                cluster.setup.config(survivor.id),
+                                survivor.directoryId(survivor.metadataLogDir()),
+                                null);
+                if (plan == null) {
+                    plan = recovery.outcomes();
+                }
+                beforeWriting.run();
+                recovery.writeTo(store, cluster.clock.wallMs());
+            }
+        }
+
+        /// Follows the advice of a broker whose log was longer, but was not copied.
+        private boolean removeLogIfAhead(Throwable failure) {
+            broker.beforeStart(disk -> {
+                disk.deleteTree(LOG);
+                return true;
+            });
+            return String.valueOf(failure.getMessage()).contains("move this directory to a backup");
+        }
+
+        private void check(List<Written> known) {
+            await("the remaining nodes serve", cluster.state::isServing);
+            await(
+                    "both have the same brokers",
+                    () -> broker.image().brokers().equals(survivor.image().brokers()));
+            Objects.requireNonNull(plan)
+                    .forEach((outcome, partitions) ->
+                            partitions.forEach(id -> {
+                                if (outcome == Outcome.UNDECIDED) {
+                                    admin.electUncleanly(id);
+                                }
+                                if (outcome != Outcome.LOST) {
+                                    await(id + " has a leader", () -> isInSync(partition(id)));
+                                }
+                                if (outcome == Outcome.COMPLETE) {
+                                    DirectWrites.checkStored(
+                                            cluster.node(partition(id).leader()),
+                                            known.stream()
+                                                    .filter(record -> record.partition().equals(id))
+                                                    .toList(),
+                                            RestartWorld.ACKNOWLEDGED_RECORDS_SURVIVE);
+                                }
+                            }));
+        }
+
+        private boolean isInSync(PartitionRegistration partition) {
+            return partition.hasLeader()
+                    && partition.replicas().stream()
+                            .allMatch(
+                                    id -> cluster.fleet.isLost(id) != partition.isr().contains(id));
+        }
+
+        private PartitionRegistration partition(TopicPartition id) {
+            return Objects.requireNonNull(
+                    survivor.image().topics().partition(id.topic(), id.partition()));
+        }
+
+        private void await(String goal, BooleanSupplier condition) {
+            ViolationException.check(
+                    cluster.timeline.runUntil(condition, TIMEOUT_MS),
+                    ENDS_WITH_LEADERS,
+                    "timed out waiting until %s",
+                    goal);
+        }
+    }
+}
