@@ -16,6 +16,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.FenceBrokerRecord;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -137,10 +139,14 @@ final class BrokerRemoval {
         }
         List<Integer> survivors =
                 before.replicas().stream().filter(id -> hasReplica(before, id)).toList();
+        Optional<Integer> complete =
+                survivors.stream()
+                        .filter(id -> before.isr().contains(id) || before.elr().contains(id))
+                        .findFirst();
         Outcome outcome;
-        if (survivors.stream()
-                .anyMatch(id -> before.isr().contains(id) || before.elr().contains(id))) {
+        if (complete.isPresent()) {
             outcome = Outcome.COMPLETE;
+            replaceLostLastLeader(topic, index, complete.get(), elections);
         } else if (survivors.size() == 1) {
             outcome = Outcome.INCOMPLETE;
             elections.add(elect(topic, index, survivors.getFirst()));
@@ -149,6 +155,22 @@ final class BrokerRemoval {
         }
         outcomes.computeIfAbsent(outcome, _ -> new ArrayList<>())
                 .add(new TopicPartition(topic.name(), index));
+    }
+
+    /// If the survivor starts after a power loss, it leaves the ELR, and the election then waits
+    /// for the last leader.
+    private void replaceLostLastLeader(
+            TopicImage topic, int index, int survivor, List<VersionedRecord> changes) {
+        PartitionRegistration now =
+                Objects.requireNonNull(image.topics().partition(topic.name(), index));
+        if (now.lastKnownElr().stream().anyMatch(lost::contains)) {
+            changes.add(
+                    versioned(
+                            new PartitionChangeRecord()
+                                    .topicId(topic.id())
+                                    .partitionId(index)
+                                    .lastKnownElr(List.of(survivor))));
+        }
     }
 
     private boolean hasReplica(PartitionRegistration partition, int id) {
@@ -171,13 +193,17 @@ final class BrokerRemoval {
             record.eligibleLeaderReplicas(List.of())
                     .lastKnownElr(isActive ? List.of() : List.of(id));
         }
+        return versioned(record);
+    }
+
+    private VersionedRecord versioned(Message partitionRecord) {
         return new VersionedRecord(
-                record, image.features().metadataVersionOrMinimum().partitionRecordVersion());
+                partitionRecord,
+                image.features().metadataVersionOrMinimum().partitionRecordVersion());
     }
 
     private List<VersionedRecord> skipEpochs() {
         var skips = new ArrayList<VersionedRecord>();
-        short version = image.features().metadataVersionOrMinimum().partitionRecordVersion();
         for (TopicImage topic : image.topics().byName().values()) {
             topic.partitions()
                     .forEach((index, partition) -> {
@@ -189,7 +215,7 @@ final class BrokerRemoval {
                                         .partitionEpoch(
                                                 Math.addExact(
                                                         partition.partitionEpoch(), EPOCH_GAP));
-                        skips.add(new VersionedRecord(record, version));
+                        skips.add(versioned(record));
                     });
         }
         return skips;

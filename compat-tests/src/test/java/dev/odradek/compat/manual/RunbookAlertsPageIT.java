@@ -31,7 +31,7 @@ class RunbookAlertsPageIT {
             cluster.destroy(2);
             cluster.destroy(3);
             host.await("curl -sS http://127.0.0.1:9404/health/quorum", "disconnected");
-            host.await("odradek-health.sh $admin", "runbook-recovery.md#recover-the-quorum");
+            host.await("odradek-health.sh $admin", "#a-node-is-disconnected");
         }
     }
 }

@@ -178,7 +178,7 @@ class RunbookRecoveryPageIT {
         cluster.machine(1).awaitStarted();
         cluster.machine(1)
                 .run(
-                        "kafka-topics.sh $admin --describe --unavailable-partitions | grep Topic: # prints nothing");
+                        "kafka-topics.sh $admin --describe --unavailable-partitions 2>&1 | grep Topic: # prints nothing");
         replaceMachine(page, cluster, 2);
         replaceMachine(page, cluster, 3);
         assertRecovered(cluster);

@@ -92,10 +92,10 @@ class PlantedRestartBugsTest extends PlantedBugSuite {
             List.of(
                     bug(148, "RECOVERY_REUSES_LEADER_EPOCHS")
                             .describedAs(
-                                    "a replica that has seen a later epoch cannot follow the recovered leader")
+                                    "clients that have seen a later epoch ignore the recovered leader")
                             .plantedBy(
                                     dropCall("broker.recover.BrokerRemoval", "skipEpochs", "add"))
-                            .foundBy(LostMajorityScheduleTest.ENDS_WITH_LEADERS, 1, BUILD),
+                            .foundBy(LostMajorityScheduleTest.REUSES_NO_EPOCH, 1, BUILD),
                     bug(148, "BROKER_KEEPS_A_LATER_SNAPSHOT")
                             .describedAs(
                                     "a broker with newer metadata than the recovered quorum skips the recovery's records")

@@ -52,6 +52,8 @@ import org.junit.jupiter.api.Test;
 public class LostMajorityScheduleTest {
     public static final NamedInvariant ENDS_WITH_LEADERS =
             NamedInvariant.of("RecoveryEndsWithLeaders");
+    public static final NamedInvariant REUSES_NO_EPOCH =
+            NamedInvariant.of("RecoveryReusesNoLeaderEpoch");
 
     private static final ClusterPlan PLAN = new ClusterPlan(3, true, 4, 3, 1, true, 5_000);
     private static final Path LOG = ClusterSetup.METADATA_DIR.resolve("__cluster_metadata-0");
@@ -301,22 +303,36 @@ public class LostMajorityScheduleTest {
                     () -> broker.image().brokers().equals(survivor.image().brokers()));
             Objects.requireNonNull(plan)
                     .forEach((outcome, partitions) ->
-                            partitions.forEach(id -> {
-                                if (outcome == Outcome.UNDECIDED) {
-                                    admin.electUncleanly(id);
-                                }
-                                if (outcome != Outcome.LOST) {
-                                    await(id + " has a leader", () -> isInSync(partition(id)));
-                                }
-                                if (outcome == Outcome.COMPLETE) {
-                                    DirectWrites.checkStored(
-                                            cluster.node(partition(id).leader()),
-                                            known.stream()
-                                                    .filter(record -> record.partition().equals(id))
-                                                    .toList(),
-                                            RestartWorld.ACKNOWLEDGED_RECORDS_SURVIVE);
-                                }
-                            }));
+                            partitions.forEach(id -> check(id, outcome, known)));
+        }
+
+        private void check(TopicPartition id, Outcome outcome, List<Written> known) {
+            if (outcome == Outcome.LOST) {
+                return;
+            }
+            if (outcome == Outcome.UNDECIDED) {
+                admin.electUncleanly(id);
+            }
+            await(id + " has a leader", () -> isInSync(partition(id)));
+            for (ClusterNode node : cluster.fleet.all()) {
+                if (cluster.fleet.isLost(node.id)
+                        && node.lastImage().topics().partition(id.topic(), id.partition())
+                                instanceof PartitionRegistration seen) {
+                    ViolationException.check(
+                            partition(id).leaderEpoch() > seen.leaderEpoch(),
+                            REUSES_NO_EPOCH,
+                            "clients of %s have seen epoch %d of %s",
+                            node,
+                            seen.leaderEpoch(),
+                            id);
+                }
+            }
+            if (outcome == Outcome.COMPLETE) {
+                DirectWrites.checkStored(
+                        cluster.node(partition(id).leader()),
+                        known.stream().filter(record -> record.partition().equals(id)).toList(),
+                        RestartWorld.ACKNOWLEDGED_RECORDS_SURVIVE);
+            }
         }
 
         private boolean isInSync(PartitionRegistration partition) {
