@@ -37,6 +37,7 @@ final class FetchCycle {
     private static final Logger log = LoggerFactory.getLogger(FetchCycle.class);
     private static final BugLog bugs = new BugLog(log);
     private static final int UNREGISTERED_BACKOFF_MS = 20;
+    private static final int DIRECTORY_POLL_MS = 20;
 
     private final LeaderLink link;
     private final FetcherSettings settings;
@@ -151,12 +152,12 @@ final class FetchCycle {
                 && backoffTask == null
                 && (window.outstanding() == 0
                         || (session.isEstablished() && window.hasRoom(hasUrgentChanges)))
-                && hasActivePartitions();
+                && hasPartitionIn(FetchState.Phase.FETCHING);
     }
 
-    private boolean hasActivePartitions() {
+    private boolean hasPartitionIn(FetchState.Phase phase) {
         for (FollowedPartition partition : fetcher.partitions()) {
-            if (partition.state().isFetching()) {
+            if (partition.state().phase() == phase) {
                 return true;
             }
         }
@@ -175,6 +176,10 @@ final class FetchCycle {
                             link.channel().untilReauthenticationMs(),
                             0,
                             Math.max(0, body.maxWaitMs())));
+        }
+        if (!session.isEstablished() && hasPartitionIn(FetchState.Phase.AWAITING_DIRECTORY)) {
+            // Without a session, that partition cannot rejoin until this request has returned.
+            body.maxWaitMs(Math.min(body.maxWaitMs(), DIRECTORY_POLL_MS));
         }
         FetchWindow.Request request = window.add(session.requests(), body.maxWaitMs());
         if (session.mayBePipelined()) {

@@ -160,6 +160,22 @@ class SlowDirectoryFetcherTest {
     }
 
     @Test
+    void fetchWithoutSessionReturnsSoonWhileADirectoryIsExcluded() {
+        create(LogConfig.defaults(), FAST, SLOW);
+        follow(0);
+        leader.respond(0, TOPIC_ID);
+        tasks.runForMs(100);
+        int usualWaitMs = leader.maxWaitMs();
+        slowDevice.stall();
+
+        leader.respond(0, TOPIC_ID, record(1, 0));
+        tasks.runForMs(100);
+
+        assertThat(leader.offsets()).containsOnlyKeys(0);
+        assertThat(leader.maxWaitMs()).isPositive().isLessThan(usualWaitMs / 10);
+    }
+
+    @Test
     void waitsWithoutChangingTheSessionIfNoOtherDirectoryIsFollowed() {
         establishSession(LogConfig.defaults(), SLOW, SLOW);
         slowDevice.stall();
