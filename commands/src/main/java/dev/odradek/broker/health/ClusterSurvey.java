@@ -1,5 +1,6 @@
 package dev.odradek.broker.health;
 
+import java.util.Objects;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeReport;
@@ -80,6 +81,10 @@ record ClusterSurvey(BrokerCalls calls, List<PeerAddress> bootstrap) {
                                 .formatted(id, brokers.get(id), result.failure());
                 health.add(id, NodeProblem.of(NodeProblem.Kind.NODE_DOWN, detail));
             }
+        });
+        health.connectedBroker().ifPresent(id -> {
+            var result = calls.send(Objects.requireNonNull(brokers.get(id)), Apis.DESCRIBE_QUORUM, QuorumSurvey.request());
+            QuorumSurvey.add(health, id, result.join());
         });
         return health;
     }

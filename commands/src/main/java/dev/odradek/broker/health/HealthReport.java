@@ -1,5 +1,6 @@
 package dev.odradek.broker.health;
 
+import java.util.Optional;
 import dev.odradek.base.text.LogText;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeProblem.Kind;
@@ -69,6 +70,13 @@ final class HealthReport {
 
     void unchecked(int broker, String reason) {
         unchecked.add("Broker " + broker + " " + reason);
+    }
+
+    /// Returns a broker that has sent a report, and reaches the active controller.
+    Optional<Integer> connectedBroker() {
+        var connected = new TreeSet<>(versions.keySet());
+        problems.getOrDefault(Kind.NODE_DISCONNECTED, Map.of()).values().forEach(connected::removeAll);
+        return connected.stream().findFirst();
     }
 
     Status status() {
