@@ -25,7 +25,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 final class PageCluster implements AutoCloseable {
     static final String GENERATE = "Generate the IDs";
     static final String FORMAT = "Format and start";
-    static final String CERTIFICATES = "Create certificates";
+    static final String AUTHORITY = "Create a CA";
+    static final String CERTIFICATES = "Issue certificates";
     static final String SECURE = "Configure each node";
     static final String ADMINISTRATOR = "Connect as the administrator";
 
@@ -117,12 +118,11 @@ final class PageCluster implements AutoCloseable {
     /// Issues and installs a certificate, and creates the CA on first use.
     void installCertificate(int id) throws IOException {
         Requirement.program("openssl", "openssl");
-        List<String> blocks = security.blocks(CERTIFICATES);
         String host = "kafka-" + id;
         if (!Files.exists(Path.of(network.localize("~/kafka-ca")))) {
-            machine(id).run(blocks.getFirst());
+            machine(id).follow(security.blocks(AUTHORITY));
         }
-        machine(id).run(blocks.getLast().replace("kafka-1 kafka-2 kafka-3", host));
+        machine(id).run(security.blocks(CERTIFICATES).getFirst().replace("kafka-1 kafka-2 kafka-3", host));
         machine(id).run(security.blocks(SECURE).getFirst().replace("kafka-1", host));
     }
 

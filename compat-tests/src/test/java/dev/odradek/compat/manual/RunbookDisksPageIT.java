@@ -55,7 +55,7 @@ class RunbookDisksPageIT {
             assertRecovered(cluster);
 
             takeOffline(cluster, "second");
-            broker.run(page.blocks(FAILED).getFirst());
+            broker.follow(page.blocks(FAILED).subList(0, 2));
             mountEmptyDisk(broker, "/data/2");
             broker.run(page.blocks(FAILED).getLast());
             assertRecovered(cluster);

@@ -53,7 +53,7 @@ class RunbookNodesPageIT {
 
         broker.run(page.blocks(REMOVE_BROKER).getFirst());
         broker.follow(page.blocks(REASSIGN));
-        broker.run(page.blocks(REMOVE_BROKER).getLast());
+        broker.follow(page.blocks(REMOVE_BROKER).subList(1, 3));
         cluster.awaitIsr("__consumer_offsets", 1, 2, 3);
         try (Admin admin = cluster.admin()) {
             var options = new DescribeClusterOptions().includeFencedBrokers(true);

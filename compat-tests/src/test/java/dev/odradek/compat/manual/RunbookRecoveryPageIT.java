@@ -124,7 +124,7 @@ class RunbookRecoveryPageIT {
         controller.follow(page.blocks(DAMAGE));
         broker.follow(page.blocks(COPY).subList(0, 2));
         Files.copy(broker.file("metadata.tar"), controller.file("metadata.tar"));
-        controller.run(page.blocks(COPY).getLast());
+        controller.follow(page.blocks(COPY).subList(2, 4));
 
         controller.awaitStarted();
     }
@@ -194,9 +194,7 @@ class RunbookRecoveryPageIT {
         PackagedMachine machine = cluster.prepare(id);
         machine.follow(page.blocks(INTRODUCTION));
         machine.follow(page.blocks(MACHINE));
-        for (String block : page.blocks(DIRECTORY)) {
-            machine.run(block.replaceAll("(==|--controller-id) 3", "$1 " + id));
-        }
+        machine.follow(page.blocks(DIRECTORY));
     }
 
     private static void assertRecovered(PageCluster cluster) throws Exception {

@@ -21,9 +21,11 @@ class TlsPageIT {
         try (var cluster = new SecurityCluster("tls-page")) {
             PackagedMachine host = cluster.secure();
 
+            String old = host.output("openssl x509 -in /etc/odradek/node.pem -noout -serial").strip();
+
+            issueCertificates(host);
             host.follow(page.blocks(RENEW));
 
-            String old = host.output("openssl x509 -in kafka-1.pem -noout -serial").strip();
             assertThat(host.output("served")).startsWith("serial=").doesNotContain(old);
             assertThat(host.output("kafka-topics.sh $admin --list")).contains("orders");
 
@@ -34,12 +36,17 @@ class TlsPageIT {
         }
     }
 
+    private static void issueCertificates(PackagedMachine host) throws IOException {
+        host.follow(Page.read("operating/security.md").blocks(PageCluster.CERTIFICATES));
+    }
+
     private static void replaceAuthority(Page page, SecurityCluster cluster) throws IOException {
         List<String> steps = page.blocks(REPLACE);
         cluster.host(1).run(steps.get(0));
         for (int id = 1; id <= 3; id++) {
             cluster.host(id).run(steps.get(1));
         }
+        issueCertificates(cluster.host(1));
         for (int id = 1; id <= 3; id++) {
             for (String block : page.blocks(RENEW)) {
                 cluster.host(id).run(block.replace("kafka-1", "kafka-" + id));

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 /// and `ReleasedDirectoryIT` the directories of earlier releases.
 @Tag("long")
 class UpgradingPageIT {
-    private static final String INTRODUCTION = "Upgrading";
     private static final String CHECK = "Check the cluster";
     private static final String IGNORED = "Settings that earlier releases ignored";
     private static final String RESTART = "Restart one node at a time";
@@ -31,15 +30,14 @@ class UpgradingPageIT {
                 Page.read("operating/upgrading.md")
                         .expecting("--at-min-isr-partitions", "prints nothing");
         assertThat(page.headings())
-                .containsExactly(INTRODUCTION, CHECK, IGNORED, RESTART, RAISE, BACK);
+                .containsExactly(CHECK, IGNORED, RESTART, RAISE, BACK);
         try (var cluster = PageCluster.secured("upgrading-page")) {
             cluster.setUp("offsets.topic.num.partitions=4\n", "--release-version 4.1");
             RoundTrip.check(cluster.clients(), "orders", List.of("before"));
             Map<String, Short> before = levels(cluster);
             assertThat(before).doesNotContainKey(STREAMS);
             PackagedMachine first = cluster.machine(1);
-            cluster.machines().forEach(machine -> machine.follow(page.blocks(INTRODUCTION)));
-            first.follow(page.blocks(CHECK));
+            cluster.machines().forEach(machine -> machine.follow(page.blocks(CHECK)));
             first.follow(page.blocks(IGNORED));
 
             for (PackagedMachine machine : cluster.machines()) {
