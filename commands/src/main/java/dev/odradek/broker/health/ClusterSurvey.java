@@ -1,6 +1,5 @@
 package dev.odradek.broker.health;
 
-import java.util.Objects;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeReport;
@@ -14,6 +13,7 @@ import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -82,10 +82,15 @@ record ClusterSurvey(BrokerCalls calls, List<PeerAddress> bootstrap) {
                 health.add(id, NodeProblem.of(NodeProblem.Kind.NODE_DOWN, detail));
             }
         });
-        health.connectedBroker().ifPresent(id -> {
-            var result = calls.send(Objects.requireNonNull(brokers.get(id)), Apis.DESCRIBE_QUORUM, QuorumSurvey.request());
-            QuorumSurvey.add(health, id, result.join());
-        });
+        health.connectedBroker()
+                .ifPresent(id -> {
+                    var result =
+                            calls.send(
+                                    Objects.requireNonNull(brokers.get(id)),
+                                    Apis.DESCRIBE_QUORUM,
+                                    QuorumSurvey.request());
+                    QuorumSurvey.add(health, id, result.join());
+                });
         return health;
     }
 

@@ -1,6 +1,5 @@
 package dev.odradek.broker.health;
 
-import java.util.Optional;
 import dev.odradek.base.text.LogText;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeProblem.Kind;
@@ -12,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -75,7 +75,9 @@ final class HealthReport {
     /// Returns a broker that has sent a report, and reaches the active controller.
     Optional<Integer> connectedBroker() {
         var connected = new TreeSet<>(versions.keySet());
-        problems.getOrDefault(Kind.NODE_DISCONNECTED, Map.of()).values().forEach(connected::removeAll);
+        problems.getOrDefault(Kind.NODE_DISCONNECTED, Map.of())
+                .values()
+                .forEach(connected::removeAll);
         return connected.stream().findFirst();
     }
 

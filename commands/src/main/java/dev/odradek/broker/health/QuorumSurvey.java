@@ -1,13 +1,13 @@
 package dev.odradek.broker.health;
 
 import dev.odradek.broker.node.NodeProblem;
-import java.util.List;
-import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.message.DescribeQuorumResponse;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.message.DescribeQuorumRequest;
+import dev.odradek.wire.message.DescribeQuorumResponse;
 import dev.odradek.wire.message.DescribeQuorumResponse.PartitionData;
 import dev.odradek.wire.message.DescribeQuorumResponse.ReplicaState;
+import java.util.List;
 
 /// Finds the voters that are down, which no broker's report shows unless they are brokers too.
 final class QuorumSurvey {
@@ -25,7 +25,8 @@ final class QuorumSurvey {
     }
 
     /// @param broker the broker that has forwarded the request
-    static void add(HealthReport health, int broker, BrokerCalls.Result<DescribeQuorumResponse> result) {
+    static void add(
+            HealthReport health, int broker, BrokerCalls.Result<DescribeQuorumResponse> result) {
         if (!(result.response() instanceof DescribeQuorumResponse response)) {
             health.unchecked(broker, "did not describe the quorum: " + result.failure());
             return;
@@ -36,13 +37,21 @@ final class QuorumSurvey {
                         .findFirst()
                         .orElseGet(() -> new PartitionData().errorCode(response.errorCode()));
         if (quorum.currentVoters().isEmpty()) {
-            health.unchecked(broker, "did not describe the quorum: " + ErrorCode.of(quorum.errorCode()));
+            health.unchecked(
+                    broker, "did not describe the quorum: " + ErrorCode.of(quorum.errorCode()));
         }
         // The leader reports its current time for itself.
-        long nowMs = quorum.currentVoters().stream().mapToLong(ReplicaState::lastFetchTimestamp).max().orElse(0);
+        long nowMs =
+                quorum.currentVoters().stream()
+                        .mapToLong(ReplicaState::lastFetchTimestamp)
+                        .max()
+                        .orElse(0);
         for (ReplicaState voter : quorum.currentVoters()) {
             if (nowMs - voter.lastFetchTimestamp() > SILENCE_MS_MAX) {
-                String detail = "controller " + voter.replicaId() + " does not fetch from the active controller";
+                String detail =
+                        "controller "
+                                + voter.replicaId()
+                                + " does not fetch from the active controller";
                 health.add(broker, NodeProblem.of(NodeProblem.Kind.NODE_DOWN, detail));
             }
         }

@@ -1,13 +1,14 @@
 package dev.odradek.broker.health;
 
-import org.junit.jupiter.api.Test;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.DescribeQuorumResponse;
-import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.wire.message.DescribeQuorumResponse.PartitionData;
 import dev.odradek.wire.message.DescribeQuorumResponse.ReplicaState;
 import dev.odradek.wire.message.DescribeQuorumResponse.TopicData;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class QuorumSurveyTest {
     private static final long NOW_MS = 1_800_000_000_000L;
@@ -24,18 +25,26 @@ class QuorumSurveyTest {
 
     @Test
     void reportsVotersThatStoppedOrNeverBeganToFetch() {
-        var voters = List.of(voter(1, NOW_MS), voter(2, NOW_MS - 500), voter(3, NOW_MS - 60_000), voter(4, -1));
+        var voters =
+                List.of(
+                        voter(1, NOW_MS),
+                        voter(2, NOW_MS - 500),
+                        voter(3, NOW_MS - 60_000),
+                        voter(4, -1));
         var topic = new TopicData().partitions(List.of(new PartitionData().currentVoters(voters)));
 
         HealthReport health = survey(new DescribeQuorumResponse().topics(List.of(topic)));
 
         assertThat(health.status()).isEqualTo(HealthReport.Status.CRITICAL);
-        assertThat(health.text()).contains("controller 3", "controller 4").doesNotContain("controller 1", "controller 2");
+        assertThat(health.text())
+                .contains("controller 3", "controller 4")
+                .doesNotContain("controller 1", "controller 2");
     }
 
     @Test
     void failedRequestIsNotTakenForHealth() {
-        HealthReport health = survey(new DescribeQuorumResponse().errorCode(ErrorCode.REQUEST_TIMED_OUT.code()));
+        HealthReport health =
+                survey(new DescribeQuorumResponse().errorCode(ErrorCode.REQUEST_TIMED_OUT.code()));
 
         assertThat(health.status()).isEqualTo(HealthReport.Status.UNKNOWN);
         assertThat(health.text()).contains("REQUEST_TIMED_OUT");

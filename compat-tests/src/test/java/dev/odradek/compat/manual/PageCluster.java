@@ -122,7 +122,11 @@ final class PageCluster implements AutoCloseable {
         if (!Files.exists(Path.of(network.localize("~/kafka-ca")))) {
             machine(id).follow(security.blocks(AUTHORITY));
         }
-        machine(id).run(security.blocks(CERTIFICATES).getFirst().replace("kafka-1 kafka-2 kafka-3", host));
+        machine(id)
+                .run(
+                        security.blocks(CERTIFICATES)
+                                .getFirst()
+                                .replace("kafka-1 kafka-2 kafka-3", host));
         machine(id).run(security.blocks(SECURE).getFirst().replace("kafka-1", host));
     }
 

@@ -41,7 +41,8 @@ class SaslPageIT {
         try (var cluster = PageCluster.secured("sasl-page-brokers")) {
             cluster.setUp("offsets.topic.num.partitions=3\n", "");
             RoundTrip.check(cluster.clients(), "orders", List.of("before"));
-            List<String> variables = Page.read("operating/upgrading.md").blocks("Check the cluster");
+            List<String> variables =
+                    Page.read("operating/upgrading.md").blocks("Check the cluster");
             cluster.machines().forEach(machine -> machine.follow(variables));
 
             cluster.machine(1).run(page.blocks(BROKERS).getFirst());

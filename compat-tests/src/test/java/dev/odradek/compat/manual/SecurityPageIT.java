@@ -14,7 +14,8 @@ class SecurityPageIT {
     void admitsOnlyAuthorizedClients() throws IOException {
         assertThat(Page.read("operating/security.md").headings())
                 .containsExactly(
-                        PageCluster.AUTHORITY, PageCluster.CERTIFICATES,
+                        PageCluster.AUTHORITY,
+                        PageCluster.CERTIFICATES,
                         PageCluster.SECURE,
                         PageCluster.FORMAT,
                         PageCluster.ADMINISTRATOR,

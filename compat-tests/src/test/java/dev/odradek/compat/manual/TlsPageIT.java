@@ -21,7 +21,8 @@ class TlsPageIT {
         try (var cluster = new SecurityCluster("tls-page")) {
             PackagedMachine host = cluster.secure();
 
-            String old = host.output("openssl x509 -in /etc/odradek/node.pem -noout -serial").strip();
+            String old =
+                    host.output("openssl x509 -in /etc/odradek/node.pem -noout -serial").strip();
 
             issueCertificates(host);
             host.follow(page.blocks(RENEW));

@@ -29,8 +29,7 @@ class UpgradingPageIT {
         Page page =
                 Page.read("operating/upgrading.md")
                         .expecting("--at-min-isr-partitions", "prints nothing");
-        assertThat(page.headings())
-                .containsExactly(CHECK, IGNORED, RESTART, RAISE, BACK);
+        assertThat(page.headings()).containsExactly(CHECK, IGNORED, RESTART, RAISE, BACK);
         try (var cluster = PageCluster.secured("upgrading-page")) {
             cluster.setUp("offsets.topic.num.partitions=4\n", "--release-version 4.1");
             RoundTrip.check(cluster.clients(), "orders", List.of("before"));

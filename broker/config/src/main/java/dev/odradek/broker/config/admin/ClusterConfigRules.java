@@ -258,12 +258,13 @@ public final class ClusterConfigRules implements ConfigDefinitions {
     @Override
     public ProtectedTopics protectedTopics(ConfigsImage configs) {
         Setting<List<String>> setting = OwnSettings.PROTECTED_TOPICS;
+        // A Kafka controller stores the list unchecked. An invalid entry must not void the others.
         return new ProtectedTopics(
                 nodeValues(configs).stream()
                         .map(each -> each.values().get(setting.name()))
                         .filter(Objects::nonNull)
                         .findFirst()
-                        .map(setting::parse)
+                        .map(SettingType::parseList)
                         .orElse(List.of()));
     }
 
