@@ -788,7 +788,13 @@ final class KnownFaults {
                             tested(
                                     147,
                                     "Kafka and earlier releases of Odradek: a leader that reaches only its clients keeps them waiting, and acknowledges records that it loses",
-                                    "IsolationScheduleTest.clientsLeaveIsolatedLeader")));
+                                    "IsolationScheduleTest.clientsLeaveIsolatedLeader")),
+                    section(
+                            "A lost majority",
+                            tested(
+                                    148,
+                                    "earlier releases of Odradek: the recovery from a lost majority leaves partitions without a leader",
+                                    "LostMajorityScheduleTest.survivorEndsWithLeadersAndLosesOnlyWhatThePlanNames")));
 
     private KnownFaults() {}
 

@@ -95,7 +95,7 @@ class PlantedRestartBugsTest extends PlantedBugSuite {
                                     "clients that have seen a later epoch ignore the recovered leader")
                             .plantedBy(
                                     dropCall("broker.recover.BrokerRemoval", "skipEpochs", "add"))
-                            .foundBy(LostMajorityScheduleTest.REUSES_NO_EPOCH, 1, BUILD),
+                            .foundBy(LostMajorityScheduleTest.REUSES_NO_EPOCH, 104, BUILD),
                     bug(148, "BROKER_KEEPS_A_LATER_SNAPSHOT")
                             .describedAs(
                                     "a broker with newer metadata than the recovered quorum skips the recovery's records")

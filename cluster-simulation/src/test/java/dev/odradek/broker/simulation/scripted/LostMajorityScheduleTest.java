@@ -120,6 +120,9 @@ public class LostMajorityScheduleTest {
             for (int step = random.nextInt(STEPS); step >= 0; step--) {
                 disturb();
             }
+            if (random.nextInt(4) == 0) {
+                changeLeadersWithoutSurvivor();
+            }
             List<ClusterNode> remaining = List.of(survivor, broker);
             cluster.fleet.all().stream()
                     .filter(node -> !remaining.contains(node))
@@ -150,10 +153,7 @@ public class LostMajorityScheduleTest {
             switch (random.nextInt(4)) {
                 case 0 -> cluster.network.unblockAll();
                 case 1 -> cluster.cut(id, id % BROKER + 1);
-                case 2 ->
-                        IntStream.rangeClosed(1, BROKER)
-                                .filter(other -> other != id)
-                                .forEach(other -> cluster.cut(id, other));
+                case 2 -> isolate(id);
                 default ->
                         admin.alter(
                                 "t",
@@ -163,6 +163,21 @@ public class LostMajorityScheduleTest {
             writes.send(cluster.state.nodes(), 2);
             cluster.tasks.runForMs(100);
             acknowledgedUpTo.put(lastApplied(cluster.state.nodes()), writes.acknowledged().size());
+        }
+
+        private void isolate(int id) {
+            IntStream.rangeClosed(1, BROKER)
+                    .filter(other -> other != id)
+                    .forEach(other -> cluster.cut(id, other));
+        }
+
+        private void changeLeadersWithoutSurvivor() {
+            cluster.network.unblockAll();
+            isolate(survivor.id);
+            for (int round = 0; round < 3; round++) {
+                cluster.tasks.runForMs(12_000);
+                broker.restart();
+            }
         }
 
         private static long lastApplied(List<ClusterNode> nodes) {

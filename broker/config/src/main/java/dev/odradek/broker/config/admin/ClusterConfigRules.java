@@ -264,7 +264,7 @@ public final class ClusterConfigRules implements ConfigDefinitions {
                         .map(each -> each.values().get(setting.name()))
                         .filter(Objects::nonNull)
                         .findFirst()
-                        .map(SettingType::parseList)
+                        .map(text -> SettingType.parseList(text.trim()))
                         .orElse(List.of()));
     }
 
