@@ -161,8 +161,11 @@ final class DiskFailureTest {
                 PartitionLog log = node.start();
                 log.appendAsLeader(batch().producer(1, 0, 0).of("a"), 0, AppendOrigin.CLIENT);
                 boolean[] failed = new boolean[1];
+                // A failure in the background could restart the backoff after it has passed below.
+                Thread appender = Thread.currentThread();
+                Predicate<Path> isAppend = _ -> appender.equals(Thread.currentThread());
                 for (DiskCall call : new DiskCall[] {DiskCall.OPEN, DiskCall.WRITE}) {
-                    disk.fail(call, _ -> true, nth, DiskError.NO_SPACE);
+                    disk.fail(call, isAppend, nth, DiskError.NO_SPACE);
                 }
                 try {
                     log.appendAsLeader(batch().producer(1, 0, 1).of("b"), 0, AppendOrigin.CLIENT);
