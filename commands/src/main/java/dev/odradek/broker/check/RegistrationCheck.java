@@ -10,11 +10,10 @@ import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
-import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.DescribeQuorumMessages;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.DescribeQuorumRequest;
 import dev.odradek.wire.message.DescribeQuorumResponse.ReplicaState;
 import dev.odradek.wire.message.MetadataRequest;
 import java.nio.file.Path;
@@ -100,11 +99,7 @@ final class RegistrationCheck {
     }
 
     private List<ReplicaState> describeQuorum(PeerAddress leader) {
-        var topic =
-                new DescribeQuorumRequest.TopicData()
-                        .topicName(InternalTopics.CLUSTER_METADATA)
-                        .partitions(List.of(new DescribeQuorumRequest.PartitionData()));
-        var request = new DescribeQuorumRequest().topics(List.of(topic));
+        var request = DescribeQuorumMessages.request();
         if (probe.toController(leader, Apis.DESCRIBE_QUORUM, request).join()
                 instanceof PeerOutcome.Responded(var response, _)) {
             return response.topics().stream()

@@ -4,6 +4,7 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.broker.node.NodeReport;
 import dev.odradek.broker.node.NodeReportTag;
+import dev.odradek.wire.DescribeQuorumMessages;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeLogDirsResponse;
@@ -88,7 +89,7 @@ record ClusterSurvey(BrokerCalls calls, List<PeerAddress> bootstrap) {
                             calls.send(
                                     Objects.requireNonNull(brokers.get(id)),
                                     Apis.DESCRIBE_QUORUM,
-                                    QuorumSurvey.request());
+                                    DescribeQuorumMessages.request());
                     QuorumSurvey.add(health, id, result.join());
                 });
         return health;

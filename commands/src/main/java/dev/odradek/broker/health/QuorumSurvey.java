@@ -2,12 +2,9 @@ package dev.odradek.broker.health;
 
 import dev.odradek.broker.node.NodeProblem;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.InternalTopics;
-import dev.odradek.wire.message.DescribeQuorumRequest;
 import dev.odradek.wire.message.DescribeQuorumResponse;
 import dev.odradek.wire.message.DescribeQuorumResponse.PartitionData;
 import dev.odradek.wire.message.DescribeQuorumResponse.ReplicaState;
-import java.util.List;
 
 /// Finds the voters that are down, which no broker's report shows unless they are brokers too.
 final class QuorumSurvey {
@@ -15,14 +12,6 @@ final class QuorumSurvey {
     private static final long SILENCE_MS_MAX = 10_000;
 
     private QuorumSurvey() {}
-
-    static DescribeQuorumRequest request() {
-        var topic =
-                new DescribeQuorumRequest.TopicData()
-                        .topicName(InternalTopics.CLUSTER_METADATA)
-                        .partitions(List.of(new DescribeQuorumRequest.PartitionData()));
-        return new DescribeQuorumRequest().topics(List.of(topic));
-    }
 
     /// @param broker the broker that has forwarded the request
     static void add(

@@ -23,13 +23,12 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
 import dev.odradek.raft.driver.MetadataQuorum;
-import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.DescribeQuorumMessages;
 import dev.odradek.wire.json.JsonObject;
 import dev.odradek.wire.message.AlterPartitionReassignmentsRequest;
 import dev.odradek.wire.message.AlterPartitionReassignmentsRequest.ReassignablePartition;
 import dev.odradek.wire.message.AlterPartitionReassignmentsRequest.ReassignableTopic;
 import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.DescribeQuorumRequest;
 import dev.odradek.wire.message.DescribeQuorumResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,12 +182,7 @@ public final class ClusterApi {
     }
 
     private JsonObject describeQuorum(ConsoleUser user) {
-        var topic =
-                new DescribeQuorumRequest.TopicData().topicName(InternalTopics.CLUSTER_METADATA);
-        topic.partitions().add(new DescribeQuorumRequest.PartitionData());
-        var request = new DescribeQuorumRequest();
-        request.topics().add(topic);
-        var response = requests.call(user, Apis.DESCRIBE_QUORUM, request);
+        var response = requests.call(user, Apis.DESCRIBE_QUORUM, DescribeQuorumMessages.request());
         ConsoleException.check(response.errorCode(), response.errorMessage());
         var quorum = response.topics().getFirst().partitions().getFirst();
         ConsoleException.check(quorum.errorCode(), quorum.errorMessage());

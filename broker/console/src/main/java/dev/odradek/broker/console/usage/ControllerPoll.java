@@ -16,13 +16,12 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.driver.MetadataQuorum;
 import dev.odradek.wire.Api;
+import dev.odradek.wire.DescribeQuorumMessages;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeConfigsRequest;
 import dev.odradek.wire.message.DescribeConfigsResponse;
-import dev.odradek.wire.message.DescribeQuorumRequest;
 import dev.odradek.wire.message.DescribeQuorumResponse;
 import java.util.List;
 import java.util.Objects;
@@ -67,13 +66,8 @@ record ControllerPoll(ConsoleNode node) {
     }
 
     CompletableFuture<Result> status(Target controller, @Nullable Result previous) {
-        var topic =
-                new DescribeQuorumRequest.TopicData()
-                        .topicName(InternalTopics.CLUSTER_METADATA)
-                        .partitions(List.of(new DescribeQuorumRequest.PartitionData()));
         var request =
-                new DescribeQuorumRequest()
-                        .topics(List.of(topic))
+                DescribeQuorumMessages.request()
                         .unknownTaggedFields(List.of(NodeReportTag.request()));
         return send(controller.id(), Apis.DESCRIBE_QUORUM, request)
                 .thenCompose(response -> status(controller.id(), response, previous));
