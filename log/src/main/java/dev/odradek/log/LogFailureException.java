@@ -12,7 +12,7 @@ public final class LogFailureException extends RuntimeException {
 
     /// @param directory the partition directory or log directory that failed
     public LogFailureException(Path directory, String detail, @Nullable Throwable cause) {
-        super(directory + ": " + detail, cause);
+        super(directory + ": " + detail + (cause == null ? "" : ": " + cause), cause);
     }
 
     /// Whether the operation has met a damaged segment, which leaves the rest of the log usable.

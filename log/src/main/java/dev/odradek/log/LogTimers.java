@@ -53,10 +53,7 @@ public final class LogTimers implements LogScheduler, AutoCloseable {
         try {
             task.run();
         } catch (LogFailureException e) {
-            log.error(
-                    "Background log task failed: {}{}",
-                    e.getMessage(),
-                    e.getCause() == null ? "" : ": " + e.getCause());
+            log.error("Background log task failed: {}", e.getMessage());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("running a background task of a log", bug);
         }

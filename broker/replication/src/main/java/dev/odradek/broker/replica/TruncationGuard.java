@@ -194,9 +194,7 @@ final class TruncationGuard {
                     e instanceof LogFailureException known
                             ? known
                             : new LogFailureException(
-                                    followed.directory(),
-                                    "comparison with the leader: " + e.getMessage(),
-                                    e);
+                                    followed.directory(), "comparison with the leader", e);
             if (!failure.isDamage()) {
                 throw failure;
             }
