@@ -39,8 +39,8 @@ final class BrokerRemoval {
     /// knowledge. A reissued ID would make a leader drop new records as duplicates.
     private static final long PRODUCER_ID_GAP = 1_000_000_000;
 
-    /// More changes of a partition than they can have made. Clients and replicas that have seen a
-    /// higher leader epoch would ignore the new leader.
+    /// More changes of a partition than the lost controllers can have made. Clients and replicas
+    /// that have seen a higher leader epoch would ignore the new leader.
     private static final int EPOCH_GAP = 10_000;
 
     /// Defers each election that needs the replicas' logs to the controller, which can compare

@@ -45,7 +45,8 @@ public sealed interface Effect {
     /// Ends [LogView#isIncomplete], durably.
     record MarkComplete() implements Effect {}
 
-    /// Truncates the log to `endOffset`.
+    /// Truncates the log to `endOffset`. The replica must stop if that would remove committed
+    /// records, as it can after a recovery from a lost majority.
     record Truncate(long endOffset) implements Effect {}
 
     /// Advances the high watermark: all records before `offset` are committed.

@@ -163,11 +163,6 @@ final class QuorumState {
     }
 
     void truncate(long endOffset) {
-        Invariant.check(
-                endOffset >= highWatermark,
-                "truncation to %d below the high watermark %d",
-                endOffset,
-                highWatermark);
         voters.truncate(endOffset);
         QuorumMoment.METADATA_TRUNCATING.reach();
         effects.changeLog(new Effect.Truncate(endOffset));

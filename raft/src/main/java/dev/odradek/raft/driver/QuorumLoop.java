@@ -336,7 +336,7 @@ final class QuorumLoop {
                 case Effect.Flush _ -> logEffects.flush();
                 case Effect.MarkComplete _ -> store.markComplete();
                 case Effect.Truncate e -> {
-                    store.checkLeaderContinuesAt(e.endOffset());
+                    store.checkLeaderContinuesAt(e.endOffset(), highWatermark);
                     store.log().truncateTo(e.endOffset());
                 }
                 case Effect.MoveHighWatermark e -> {
@@ -350,7 +350,7 @@ final class QuorumLoop {
                 case Effect.Send e -> send(e);
                 case Effect.Warn e -> warnings.warn(e.message());
                 case Effect.BeginDownload e -> {
-                    store.checkLeaderContinuesAt(e.id().offset());
+                    store.checkLeaderContinuesAt(e.id().offset(), highWatermark);
                     logEffects.beginDownload(e.id());
                 }
                 case Effect.StoreDownload e ->

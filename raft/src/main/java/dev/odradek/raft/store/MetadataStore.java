@@ -241,14 +241,19 @@ public final class MetadataStore implements LogView, AutoCloseable {
 
     /// Checks the offset from which the leader's records are about to replace the local ones.
     ///
-    /// @throws MetadataFileException if a snapshot has later records. The node would otherwise keep
+    /// @param highWatermark as far as it is known since the node has started
+    /// @throws MetadataFileException if later records are committed. The node would otherwise keep
     ///   their effects, and skip the leader's records at the same offsets.
-    public void checkLeaderContinuesAt(long offset) {
-        if (latestSnapshot() instanceof OffsetAndEpoch latest && offset < latest.offset()) {
+    public void checkLeaderContinuesAt(long offset, long highWatermark) {
+        long committed =
+                latestSnapshot() instanceof OffsetAndEpoch latest
+                        ? Math.max(latest.offset(), highWatermark)
+                        : highWatermark;
+        if (offset < committed) {
             throw new MetadataFileException(
                     directory,
                     "it has committed records up to offset %d that the quorum's leader lacks, as after a recovery from a lost majority"
-                            .formatted(latest.offset()),
+                            .formatted(committed),
                     "move this directory to a backup, and start the node again");
         }
     }

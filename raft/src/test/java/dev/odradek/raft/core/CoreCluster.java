@@ -201,6 +201,7 @@ final class CoreCluster {
         }
 
         private void truncate(long endOffset) {
+            assertThat(endOffset).as("truncation of %s", id).isGreaterThanOrEqualTo(highWatermark);
             while (log.entries.size() > endOffset) {
                 log.entries.removeLast();
             }

@@ -215,6 +215,39 @@ class QuorumFollowerTest {
     }
 
     @Test
+    void leaderThatLacksCommittedRecordsStopsTheReplica() throws IOException {
+        start();
+        respondWithVoters(voters(4));
+        respondToFetch(new FetchResponse.PartitionData().highWatermark(1));
+
+        respondToFetch(
+                new FetchResponse.PartitionData()
+                        .divergingEpoch(new FetchResponse.EpochEndOffset().epoch(0).endOffset(0)));
+
+        assertStoppedAheadOfLeader(1);
+    }
+
+    @Test
+    void leaderWithAnOlderSnapshotStopsTheReplica() throws IOException {
+        start();
+        offerSnapshot(SNAPSHOT);
+        respondWithSnapshot(ErrorCode.NONE, validSnapshot());
+
+        offerSnapshot(new OffsetAndEpoch(9, 5));
+
+        assertStoppedAheadOfLeader(SNAPSHOT.offset());
+    }
+
+    private void assertStoppedAheadOfLeader(long end) {
+        assertThat(node.failures)
+                .singleElement()
+                .asString()
+                .contains(
+                        "committed records up to offset " + end, "move this directory to a backup");
+        assertThat(node.store.end().offset()).isEqualTo(end);
+    }
+
+    @Test
     void abandonedDownloadsLeaveNoFiles() throws IOException {
         start();
         offerSnapshot(SNAPSHOT);

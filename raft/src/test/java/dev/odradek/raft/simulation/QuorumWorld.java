@@ -1,6 +1,5 @@
 package dev.odradek.raft.simulation;
 
-import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
@@ -146,12 +145,12 @@ final class QuorumWorld {
     private static RuntimeException asViolation(RuntimeException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof MetadataFileException || cause instanceof NoSuchFileException) {
-                return ViolationException.causedBy(FILES_INTACT, cause);
-            }
-            if (cause instanceof BrokenInvariantException
-                    && String.valueOf(cause.getMessage()).contains("below the high watermark")) {
                 return ViolationException.causedBy(
-                        QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK, cause);
+                        String.valueOf(cause.getMessage())
+                                        .contains("that the quorum's leader lacks")
+                                ? QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK
+                                : FILES_INTACT,
+                        cause);
             }
         }
         return failure;

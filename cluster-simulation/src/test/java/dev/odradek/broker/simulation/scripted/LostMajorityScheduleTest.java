@@ -67,8 +67,13 @@ public class LostMajorityScheduleTest {
         Seeds.forEach(10, LostMajorityScheduleTest::run);
     }
 
+    @Test
+    void brokerThatWasLeftRunningRejoins() {
+        Seeds.forEach(5, seed -> new Outage(new SplittableRandom(seed), false).run());
+    }
+
     public static void run(long seed) {
-        new Outage(new SplittableRandom(seed)).run();
+        new Outage(new SplittableRandom(seed), true).run();
     }
 
     private static final class Outage {
@@ -77,6 +82,7 @@ public class LostMajorityScheduleTest {
         private final ClusterAdmin admin;
         private final ClusterNode survivor;
         private final ClusterNode broker;
+        private final List<ClusterNode> stopped;
         private final DirectWrites writes = new DirectWrites();
 
         /// By metadata offset, the number of records that were acknowledged before any node had
@@ -85,7 +91,7 @@ public class LostMajorityScheduleTest {
 
         private @Nullable Map<Outcome, List<TopicPartition>> plan;
 
-        Outage(SplittableRandom random) {
+        Outage(SplittableRandom random, boolean stopsBroker) {
             this.random = random;
             var setup =
                     new ClusterSetup(PLAN)
@@ -104,6 +110,7 @@ public class LostMajorityScheduleTest {
             admin = cluster.newAdmin(_ -> {});
             survivor = cluster.node(random.nextInt(1, BROKER));
             broker = cluster.node(BROKER);
+            stopped = stopsBroker ? List.of(survivor, broker) : List.of(survivor);
         }
 
         void run() {
@@ -123,13 +130,12 @@ public class LostMajorityScheduleTest {
             if (random.nextInt(4) == 0) {
                 changeLeadersWithoutSurvivor();
             }
-            List<ClusterNode> remaining = List.of(survivor, broker);
             cluster.fleet.all().stream()
-                    .filter(node -> !remaining.contains(node))
+                    .filter(node -> node != survivor && node != broker)
                     .forEach(cluster.fleet::lose);
             cluster.network.unblockAll();
             cluster.tasks.runForMs(random.nextLong(10_000));
-            remaining.forEach(node -> node.machine.kill());
+            stopped.forEach(node -> node.machine.kill());
 
             long knownOffset;
             try {
@@ -142,10 +148,9 @@ public class LostMajorityScheduleTest {
                 throw new UncheckedIOException(e);
             }
             broker.expectFailures(this::removeLogIfAhead);
-            remaining.forEach(ClusterNode::start);
-            check(
-                    writes.acknowledged()
-                            .subList(0, acknowledgedUpTo.floorEntry(knownOffset).getValue()));
+            stopped.forEach(ClusterNode::start);
+            int known = acknowledgedUpTo.floorEntry(knownOffset).getValue();
+            check(List.copyOf(writes.acknowledged().subList(0, known)));
         }
 
         private void disturb() {
@@ -194,7 +199,7 @@ public class LostMajorityScheduleTest {
                 case 0 -> loseEndOfLog();
                 case 1 -> beginTransaction();
                 case 2 -> {
-                    if (end(broker).compareTo(end(survivor)) > 0) {
+                    if (stopped.contains(broker) && end(broker).compareTo(end(survivor)) > 0) {
                         copyLogOfBroker();
                         source = broker;
                     }
