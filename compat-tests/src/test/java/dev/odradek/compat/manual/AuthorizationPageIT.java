@@ -22,8 +22,8 @@ class AuthorizationPageIT {
                         .expecting("shop.carts", "prints \"Created topic\"")
                         .expecting("is Denied", "prints \"shop.returns\"");
         assertThat(page.headings()).containsExactly(GRANT, REVOKE, DENIED);
-        try (var cluster = new SecurityCluster("authorization-page")) {
-            PackagedMachine host = cluster.secure();
+        try (var cluster = PageCluster.securedWithHostNames("authorization-page")) {
+            PackagedMachine host = SecurityPage.follow(cluster);
 
             host.follow(page.blocks(GRANT));
             host.follow(page.blocks(REVOKE));
@@ -35,7 +35,7 @@ class AuthorizationPageIT {
                     host.output(
                             "kafka-metadata-quorum.sh $admin describe --status"
                                     + " | sed -n 's/^LeaderId://p'");
-            cluster.host(Integer.parseInt(leader.strip())).follow(page.blocks(DENIED));
+            cluster.machine(Integer.parseInt(leader.strip())).follow(page.blocks(DENIED));
         }
     }
 }

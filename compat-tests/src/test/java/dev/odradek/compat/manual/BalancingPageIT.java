@@ -8,7 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Runs the commands of `docs/operating/balancing.md` on a broker that has just joined a cluster.
+/// Runs the commands of `docs/operating/balancing.md` on a broker that has just joined a secured
+/// cluster.
 @Tag("long")
 class BalancingPageIT {
     private static final String PREVIEW = "Preview the moves";
@@ -25,8 +26,12 @@ class BalancingPageIT {
                 Page.read("operating/balancing.md")
                         .expecting("curl -s ", "repeat until it prints \"reason\"");
         assertThat(page.headings()).containsExactly(PREVIEW, TURN_ON, DRAIN);
-        try (var cluster = PageCluster.plaintext("balancing-page")) {
-            cluster.setUp(WHOLE_DISK, "");
+        try (var cluster = PageCluster.secured("balancing-page")) {
+            String https =
+                    Page.read("operating/console.md")
+                            .blocks("Open it to other machines", "properties")
+                            .getFirst();
+            cluster.setUp(https + WHOLE_DISK, "");
             RoundTrip.check(cluster.clients(), "orders", List.of("before"));
             PackagedMachine broker = addBroker(cluster);
 
@@ -45,8 +50,7 @@ class BalancingPageIT {
         Page runbook = Page.read("operating/runbook-nodes.md");
         String heading = "Add a broker";
         PackagedMachine broker = cluster.prepare(4);
-        broker.configure(
-                runbook.blocks(heading, "properties").getFirst().replace("SASL_SSL", "PLAINTEXT"));
+        broker.configure(runbook.blocks(heading, "properties").getFirst());
         broker.follow(runbook.blocks("Prepare a machine"));
         broker.follow(runbook.blocks(heading));
         return broker;

@@ -41,9 +41,9 @@ class ConsolePageIT {
                 Page.read("operating/console.md")
                         .expecting("--max-life-time-period", "prints \"HMAC\"");
         assertThat(page.headings()).containsExactly(TOKENS, VIEWER);
-        try (var cluster = new SecurityCluster("console-page")) {
+        try (var cluster = PageCluster.securedWithHostNames("console-page")) {
             String tokens = page.blocks(TOKENS, "properties").getFirst();
-            PackagedMachine host = cluster.secure(tokens);
+            PackagedMachine host = SecurityPage.follow(cluster, tokens);
             host.configure(page.blocks("Open it to other machines", "properties").getFirst());
             host.restart();
             host.awaitHttp();

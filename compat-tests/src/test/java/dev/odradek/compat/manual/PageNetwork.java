@@ -60,7 +60,7 @@ final class PageNetwork {
         return keepsHostNames ? local : local.replace("AltName=", "AltName=IP:" + LOOPBACK + ",");
     }
 
-    int port(String address) {
+    private int port(String address) {
         return ports.computeIfAbsent(address, _ -> Ports.free());
     }
 }

@@ -20,8 +20,8 @@ class QuotasPageIT {
                 Page.read("operating/quotas.md")
                         .expecting("--describe", "prints \"producer_byte_rate=100000\"");
         assertThat(page.headings()).containsExactly(SET, CHECK, REMOVE);
-        try (var cluster = new SecurityCluster("quotas-page")) {
-            PackagedMachine host = cluster.secure();
+        try (var cluster = PageCluster.securedWithHostNames("quotas-page")) {
+            PackagedMachine host = SecurityPage.follow(cluster);
             String check = page.blocks(CHECK).getFirst();
 
             host.follow(page.blocks(SET));

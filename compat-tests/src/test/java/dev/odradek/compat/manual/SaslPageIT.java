@@ -23,8 +23,8 @@ class SaslPageIT {
                 Page.read("operating/sasl.md")
                         .expecting("Failed authentication with", "prints \"shop\"");
         assertThat(page.headings()).containsExactly(CHANGE, BROKERS, DELETE, FAILURES);
-        try (var cluster = new SecurityCluster("sasl-page")) {
-            PackagedMachine host = cluster.secure();
+        try (var cluster = PageCluster.securedWithHostNames("sasl-page")) {
+            PackagedMachine host = SecurityPage.follow(cluster);
 
             List.of(CHANGE, DELETE, FAILURES).forEach(heading -> host.follow(page.blocks(heading)));
 

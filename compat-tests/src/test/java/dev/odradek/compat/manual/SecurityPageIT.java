@@ -19,10 +19,10 @@ class SecurityPageIT {
                         PageCluster.SECURE,
                         PageCluster.FORMAT,
                         PageCluster.ADMINISTRATOR,
-                        SecurityCluster.CLIENTS,
-                        SecurityCluster.CHECK);
-        try (var cluster = new SecurityCluster("security-page")) {
-            PackagedMachine host = cluster.secure();
+                        SecurityPage.CLIENTS,
+                        SecurityPage.CHECK);
+        try (var cluster = PageCluster.securedWithHostNames("security-page")) {
+            PackagedMachine host = SecurityPage.follow(cluster);
 
             // Only the authorized record was written, and all brokers replicate it.
             assertThat(host.output("kafka-get-offsets.sh $admin --topic orders"))

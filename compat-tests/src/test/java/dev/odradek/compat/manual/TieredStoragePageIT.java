@@ -2,7 +2,6 @@ package dev.odradek.compat.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Page;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -70,11 +69,7 @@ class TieredStoragePageIT {
                                 LEADER_ERRORS,
                                 "repeat until it prints \"Offsets 1000 to 1199 of events-0\"");
         try (var cluster = PageCluster.secured("tiered-storage-page-epochs")) {
-            PackagedMachine host = cluster.machine(1);
-            host.run("mkdir /data/remote");
-            cluster.setUp(
-                    settings(page).replace("/data/remote", host.file("data/remote").toString()),
-                    "");
+            PackagedMachine host = setUp(page, cluster, "");
             tierExampleOffsets(page, host, "1:2:3");
             // A replica that falls behind the local log would download the correct epochs.
             host.run(
@@ -115,15 +110,19 @@ class TieredStoragePageIT {
                                 "no longer continues",
                                 "prints \"__remote_log_metadata-0 no longer\"")
                         .expecting("--dry-run", "prints \"to 1199 in 1 segment\"");
-        try (var host = PackagedMachine.standalone("tiered-storage-page-metadata")) {
-            host.configure(settings(page));
-            host.run("mkdir /data/remote");
-            host.restart();
+        try (var cluster = PageCluster.secured("tiered-storage-page-metadata")) {
+            PackagedMachine host =
+                    setUp(
+                            page,
+                            cluster,
+                            "rlmm.config.remote.log.metadata.topic.replication.factor=1");
             tierExampleOffsets(page, host, "1");
-            host.stop();
-            Folders.deleteTree(host.file("../data/__remote_log_metadata-0"));
-            host.start();
-            host.awaitStarted();
+            cluster.machines().forEach(PackagedMachine::stop);
+            for (PackagedMachine machine : cluster.machines()) {
+                machine.run("rm -rf /data/*/logs/__remote_log_metadata-0");
+                machine.start();
+            }
+            cluster.machines().forEach(PackagedMachine::awaitStarted);
 
             host.follow(page.blocks(KEEP));
             host.follow(page.blocks(FIND_CAUSE));
@@ -136,8 +135,18 @@ class TieredStoragePageIT {
         }
     }
 
-    private static String settings(Page page) {
-        return page.blocks("Choose a store", "properties").getLast() + RUNBOOK_SETTINGS;
+    /// Starts the cluster with a directory of its first machine as the store, and returns that
+    /// machine.
+    private static PackagedMachine setUp(Page page, PageCluster cluster, String settings)
+            throws IOException {
+        PackagedMachine host = cluster.machine(1);
+        host.run("mkdir /data/remote");
+        String store =
+                page.blocks("Choose a store", "properties")
+                        .getLast()
+                        .replace("/data/remote", host.file("data/remote").toString());
+        cluster.setUp(store + RUNBOOK_SETTINGS + settings, "");
+        return host;
     }
 
     /// Creates `events` with the offsets 1000 to 1199, which the host has only in remote storage.

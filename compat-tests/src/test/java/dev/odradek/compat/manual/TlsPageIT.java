@@ -18,8 +18,8 @@ class TlsPageIT {
     void renewsCertificateAndAuthorityWithoutRestart() throws IOException {
         Page page = Page.read("operating/tls.md");
         assertThat(page.headings()).containsExactly(RENEW, REPLACE);
-        try (var cluster = new SecurityCluster("tls-page")) {
-            PackagedMachine host = cluster.secure();
+        try (var cluster = PageCluster.securedWithHostNames("tls-page")) {
+            PackagedMachine host = SecurityPage.follow(cluster);
 
             String old =
                     host.output("openssl x509 -in /etc/odradek/node.pem -noout -serial").strip();
@@ -41,24 +41,24 @@ class TlsPageIT {
         host.follow(Page.read("operating/security.md").blocks(PageCluster.CERTIFICATES));
     }
 
-    private static void replaceAuthority(Page page, SecurityCluster cluster) throws IOException {
+    private static void replaceAuthority(Page page, PageCluster cluster) throws IOException {
         List<String> steps = page.blocks(REPLACE);
-        cluster.host(1).run(steps.get(0));
+        cluster.machine(1).run(steps.get(0));
         for (int id = 1; id <= 3; id++) {
-            cluster.host(id).run(steps.get(1));
+            cluster.machine(id).run(steps.get(1));
         }
-        issueCertificates(cluster.host(1));
+        issueCertificates(cluster.machine(1));
         for (int id = 1; id <= 3; id++) {
             for (String block : page.blocks(RENEW)) {
-                cluster.host(id).run(block.replace("kafka-1", "kafka-" + id));
+                cluster.machine(id).run(block.replace("kafka-1", "kafka-" + id));
             }
         }
         for (int id = 1; id <= 3; id++) {
-            cluster.host(id).run(steps.get(2));
+            cluster.machine(id).run(steps.get(2));
         }
 
         // The nodes that keep running must open and accept new connections.
-        PackagedMachine first = cluster.host(1);
+        PackagedMachine first = cluster.machine(1);
         first.restart();
         first.run(
                 """

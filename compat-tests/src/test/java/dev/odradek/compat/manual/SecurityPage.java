@@ -3,9 +3,8 @@ package dev.odradek.compat.manual;
 import dev.odradek.compat.harness.Page;
 import java.io.IOException;
 
-/// The cluster of `operating/security.md` with its topic and users, which several other pages
-/// continue.
-final class SecurityCluster implements AutoCloseable {
+/// Creates the topic and the users of `operating/security.md`, which several other pages continue.
+final class SecurityPage {
     static final String CLIENTS = "Add a producer and a consumer";
     static final String CHECK = "Check access";
 
@@ -15,35 +14,21 @@ final class SecurityCluster implements AutoCloseable {
             group.initial.rebalance.delay.ms=0
             """;
 
-    private final PageCluster nodes;
+    private SecurityPage() {}
 
-    /// @param name the name of the cluster's directory
-    SecurityCluster(String name) throws IOException {
-        nodes = PageCluster.securedWithHostNames(name);
-    }
-
-    /// Follows the whole page.
+    /// Follows the whole page on a secured cluster that is not set up yet.
     ///
     /// @param additions `properties` blocks of another page that all nodes need
     /// @return the first machine, on which the client commands ran
-    PackagedMachine secure(String... additions) throws IOException {
+    static PackagedMachine follow(PageCluster cluster, String... additions) throws IOException {
         Page page =
                 Page.read("operating/security.md")
                         .expecting("--create --topic orders", "prints \"Created topic orders\"");
-        nodes.setUp(SETTINGS + String.join("", additions), "");
-        PackagedMachine first = nodes.machine(1);
+        cluster.setUp(SETTINGS + String.join("", additions), "");
+        PackagedMachine first = cluster.machine(1);
         first.follow(page.blocks(PageCluster.ADMINISTRATOR));
         first.follow(page.blocks(CLIENTS));
         first.follow(page.blocks(CHECK));
         return first;
-    }
-
-    PackagedMachine host(int id) throws IOException {
-        return nodes.machine(id);
-    }
-
-    @Override
-    public void close() {
-        nodes.close();
     }
 }
