@@ -5,39 +5,59 @@ import dev.odradek.broker.tier.store.StoreException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
-/// Lists objects by the keys with which they were written. MinIO drops the leading slashes of a
-/// key, but not those of a listing's prefix. In other stores, a key without them is another object.
+/// Lists objects by the keys with which they were written. MinIO and SeaweedFS drop the leading
+/// slashes of a key, and SeaweedFS also repeated ones. In other stores, a key without them is
+/// another object.
 record WrittenKeys(ObjectStore objects) {
+    private static final Pattern SURPLUS_SLASH = Pattern.compile("(?<![^/])/");
+
     /// Returns any one key with this prefix, or none.
     List<String> first(String prefix) throws StoreException {
-        String dropped = droppedStart(prefix);
-        return objects.list(prefix.substring(dropped.length()), "", 1).stream()
-                .map(dropped::concat)
-                .toList();
+        String stored = storedPrefix(prefix);
+        return firstStored(stored).map(key -> written(prefix, stored, key)).stream().toList();
     }
 
     void forEach(String prefix, Consumer<String> action) throws StoreException {
-        String dropped = droppedStart(prefix);
-        objects.forEachKey(prefix.substring(dropped.length()), key -> action.accept(dropped + key));
+        String stored = storedPrefix(prefix);
+        objects.forEachKey(
+                stored,
+                key -> {
+                    if (key.startsWith(stored)) {
+                        action.accept(written(prefix, stored, key));
+                    }
+                });
     }
 
-    /// Returns the leading slashes of the prefix if the store has dropped them from its keys.
-    private String droppedStart(String prefix) throws StoreException {
-        String slashes = prefix.replaceFirst("(?s)[^/].*", "");
-        if (slashes.isEmpty() || !objects.list(prefix, "", 1).isEmpty()) {
-            return "";
+    private static String written(String prefix, String storedPrefix, String key) {
+        return prefix + key.substring(storedPrefix.length());
+    }
+
+    /// A store that changes the prefix of a listing returns keys that do not start with it.
+    private Optional<String> firstStored(String prefix) throws StoreException {
+        return objects.list(prefix, "", 1).stream()
+                .filter(key -> key.startsWith(prefix))
+                .findFirst();
+    }
+
+    /// Returns the prefix without its surplus slashes if the store has dropped them from its keys.
+    private String storedPrefix(String prefix) throws StoreException {
+        String shortened = SURPLUS_SLASH.matcher(prefix).replaceAll("");
+        if (shortened.equals(prefix) || firstStored(prefix).isPresent()) {
+            return prefix;
         }
         try {
-            List<String> found = objects.list(prefix.substring(slashes.length()), "", 1);
-            return !found.isEmpty() && isAlias(slashes + found.getFirst(), found.getFirst())
-                    ? slashes
-                    : "";
+            String found = firstStored(shortened).orElse(null);
+            return found != null && isAlias(written(prefix, shortened, found), found)
+                    ? shortened
+                    : prefix;
         } catch (StoreException e) {
             // Permissions may be limited to the configured prefix.
             if (e.kind() == Kind.MISCONFIGURED) {
-                return "";
+                return prefix;
             }
             throw e;
         }

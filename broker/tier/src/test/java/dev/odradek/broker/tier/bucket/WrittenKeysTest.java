@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WrittenKeysTest {
     private static List<String> keys(RecordingObjects store, String prefix, String... stored)
@@ -41,6 +43,31 @@ class WrittenKeysTest {
                                 "kafka/c.log",
                                 "other/d.log"))
                 .containsExactly("/kafka/a.log", "/kafka/b.log", "/kafka/c.log");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/kafka/eu/", "//kafka/eu/", "kafka//eu/", "kafka/eu//"})
+    void findsKeysInAStoreThatAlsoShortensTheListedPrefix(String prefix) throws StoreException {
+        var store =
+                new RecordingObjects() {
+                    @Override
+                    public InputStream get(String key, long position, long sizeBytes)
+                            throws StoreException {
+                        return super.get(shortened(key), position, sizeBytes);
+                    }
+
+                    @Override
+                    public List<String> list(String prefix, String after, int limit) {
+                        return super.list(shortened(prefix), after, limit);
+                    }
+
+                    private static String shortened(String key) {
+                        return key.replaceAll("/+", "/").replaceFirst("^/", "");
+                    }
+                };
+
+        assertThat(keys(store, prefix, "kafka/eu/a.log", "kafka/eu/b.log", "kafka/us/c.log"))
+                .containsExactly(prefix + "a.log", prefix + "b.log");
     }
 
     @Test
