@@ -24,7 +24,9 @@ class ReleasedDirectoryIT {
         "f928a4b0, true,  false",
         "f928a4b0, true,  true",
         "9a2e8aa0, true,  false",
-        "9a2e8aa0, true,  true"
+        "9a2e8aa0, true,  true",
+        "380e5f86d, true, false",
+        "380e5f86d, true, true"
     })
     void servesAllDataOfReleasedVersion(String release, boolean hasTransactions, boolean isKilled) {
         Path home = Home.released(release);

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
@@ -22,6 +23,7 @@ import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +33,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Follows `docs/operating/mirroring.md` under load, with Apache Kafka as the source.
 /// `-Dodradek.crash.kills` sets the number of kills in the tests that have any.
@@ -71,6 +74,42 @@ class MirroringPageIT {
             source.broker(1).stop().start(Kind.KAFKA);
             target.format(addUsers.toArray(String[]::new)).start();
             moveWithStreams(source, target, user);
+        }
+    }
+
+    /// The property names the directory in which `.ci/released` has built the released versions.
+    @Test
+    @EnabledIfSystemProperty(named = "odradek.released", matches = ".+")
+    void continuesAndStopsMirrorOfReleasedVersion() throws Exception {
+        Path released = Home.released("380e5f86d");
+        try (var source =
+                        SourceCluster.withZooKeeper(
+                                "mirror-released-source", SourceCluster.LAST_OF_2, 1);
+                var target =
+                        Cluster.create(
+                                "mirror-released-target", Shape.combined(3), Kills.SHORT_SESSIONS);
+                var operator = new Operator(source, target.bootstrap())) {
+            source.start();
+            target.members().forEach(member -> member.node().odradekHome(released));
+            target.format().start();
+            operator.use(released);
+            try (var load = new SourceLoad(source, SEED)) {
+                load.advance();
+                startCopy(target, operator, load);
+
+                for (Member member : target.members()) {
+                    member.stop().node().odradekHome(Home.checkout());
+                    member.start();
+                    new Topics(target.bootstrap()).awaitNoneUnderReplicated(Duration.ofMinutes(2));
+                    load.advance();
+                    load.awaitCopy(target.bootstrap(), operator);
+                }
+                operator.killCopier();
+                operator.use(Home.checkout());
+                startCopy(target, operator, load);
+
+                switchClients(source, target, operator, load);
+            }
         }
     }
 

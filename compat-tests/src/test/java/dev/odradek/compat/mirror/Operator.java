@@ -35,8 +35,13 @@ final class Operator implements AutoCloseable {
     Operator(Path directory, Clients source, Clients target) throws IOException {
         write(directory.resolve("old.properties"), source);
         write(directory.resolve("new.properties"), target);
-        String path = Home.checkout().resolve("bin") + ":" + System.getenv("PATH");
-        machine = Machine.start(directory, Map.of("PATH", path));
+        machine = Machine.start(directory, Map.of());
+        use(Home.checkout());
+    }
+
+    /// Takes later commands from this installation.
+    void use(Path home) {
+        machine.succeeds("export PATH='%s':$PATH".formatted(home.resolve("bin")));
     }
 
     static void write(Path file, Clients client) throws IOException {

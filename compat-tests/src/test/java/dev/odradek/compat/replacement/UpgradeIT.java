@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Upgrades a [LoadedCluster] to this build, and then raises its feature levels with the script.
 class UpgradeIT {
@@ -54,19 +55,24 @@ class UpgradeIT {
         }
     }
 
-    /// That release replicates without pipelining, and both leads and follows this build meanwhile.
-    @Test
+    /// The release both leads and follows this build meanwhile. The first replicates without
+    /// pipelining.
+    @ParameterizedTest
+    @ValueSource(strings = {"9a2e8aa0", "380e5f86d"})
     @EnabledIfSystemProperty(named = "odradek.released", matches = ".+")
-    void upgradesReleasedOdradekAndGoesBack() throws InterruptedException {
+    void upgradesReleasedOdradekAndGoesBack(String release) throws InterruptedException {
         var released =
                 new Software.Odradek(
-                        Home.released("9a2e8aa0"), List.of("-Xmx384m", "-XX:TieredStopAtLevel=1"));
+                        Home.released(release), List.of("-Xmx384m", "-XX:TieredStopAtLevel=1"));
         try (var cluster =
                 LoadedCluster.start(
-                        "upgrade-and-back", Shape.combined(3), released, KafkaRelease.REFERENCE)) {
+                        "upgrade-and-back-" + release,
+                        Shape.combined(3),
+                        released,
+                        KafkaRelease.REFERENCE)) {
             cluster.replaceAll(Software.THIS_BUILD);
             cluster.replaceAll(released);
-            System.out.println("upgrade from 9a2e8aa0 and back: " + cluster.finish());
+            System.out.println("upgrade from " + release + " and back: " + cluster.finish());
         }
     }
 

@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Upgrades a loaded cluster from a release, and goes back, while segments are tiered, the balancer
 /// moves replicas, and schemas are registered. The property names the directory in which
@@ -34,10 +36,12 @@ class TieredUpgradeIT {
 
     private static final long FAST = 16 << 20;
 
-    @Test
-    void recordsAndSchemasSurviveAnUpgradeAndTheWayBack() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"9a2e8aa0", "380e5f86d"})
+    void recordsAndSchemasSurviveAnUpgradeAndTheWayBack(String release)
+            throws InterruptedException {
         var schemas = new RegisteredSchemas();
-        upgradeAndGoBack("9a2e8aa0", Registry.ENABLED, schemas::addAndVerify)
+        upgradeAndGoBack(release, Registry.ENABLED, schemas::addAndVerify)
                 .row("schemas", schemas.count())
                 .print();
     }
