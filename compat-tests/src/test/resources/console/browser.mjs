@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 const require = createRequire(`${process.env.CLIENTS}/`)
-const { chromium } = require('playwright-core')
+const { chromium, firefox } = require('playwright-core')
 const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8')
 
 const WIDE = { width: 1280, height: 900 }
@@ -24,6 +24,33 @@ const FLAGS = [
   '--disable-sync'
 ]
 
+/** In Firefox, Playwright cannot emulate a theme or a slow network, and Tab does not return from the browser's own controls. */
+export const IS_FIREFOX = 'FIREFOX' in process.env
+
+const EXPECTED_ERRORS = [
+  // Tests provoke error responses on purpose, and the browser logs each one.
+  /^Failed to load resource/,
+  // The hash of `body {}`, a style that Playwright adds for each screenshot in Firefox.
+  /sha256-YjaKGiklmzC6wjXA513HAMmzus8VE61XCOT\+SmwNZWA=/
+]
+
+function launch(profile, options) {
+  return IS_FIREFOX
+    ? firefox.launchPersistentContext(profile, {
+        channel: 'moz-firefox',
+        executablePath: process.env.FIREFOX,
+        // Keeps it from contacting its vendor.
+        firefoxUserPrefs: { 'network.dns.disabled': true },
+        ...options
+      })
+    : chromium.launchPersistentContext(profile, {
+        executablePath: process.env.CHROMIUM,
+        args: FLAGS,
+        chromiumSandbox: process.getuid() !== 0,
+        ...options
+      })
+}
+
 /**
  * Opens the console in a new browser, runs `test` and closes the browser.
  *
@@ -31,24 +58,15 @@ const FLAGS = [
  */
 export async function withConsole({ base, screenshotDir, ...options }, test) {
   const profile = mkdtempSync(join(tmpdir(), 'odradek-browser-'))
-  const context = await chromium.launchPersistentContext(profile, {
-    executablePath: process.env.CHROMIUM,
-    args: FLAGS,
-    chromiumSandbox: process.getuid() !== 0,
-    viewport: WIDE,
-    ...options
-  })
+  const context = await launch(profile, { viewport: WIDE, ...options })
   try {
     context.setDefaultTimeout(30_000)
     mkdirSync(screenshotDir, { recursive: true })
     const page = context.pages()[0]
     const errors = []
-    page.on('pageerror', error => errors.push(error.stack))
-    page.on('console', message => {
-      // Tests provoke error responses on purpose, and the browser logs each one.
-      if (message.type() === 'error' && !message.text().startsWith('Failed to load resource'))
-        errors.push(message.text())
-    })
+    const onError = text => EXPECTED_ERRORS.some(expected => expected.test(text)) || errors.push(text)
+    page.on('pageerror', error => onError(error.stack))
+    page.on('console', message => message.type() === 'error' && onError(message.text()))
     const driver = new ConsoleDriver(page, base, screenshotDir, errors)
     // A page that never renders shows only as a timeout, so print the possible causes.
     const failedRequests = []
@@ -125,9 +143,11 @@ class ConsoleDriver {
   /** Runs `check` in the light and dark themes, then checks that only tables overflow a narrow screen. */
   async checkAll(name) {
     await this.check(name)
-    await this.page.emulateMedia({ colorScheme: 'dark' })
-    await this.check(`${name}-dark`, ['color-contrast'])
-    await this.page.emulateMedia({ colorScheme: 'light' })
+    if (!IS_FIREFOX) {
+      await this.page.emulateMedia({ colorScheme: 'dark' })
+      await this.check(`${name}-dark`, ['color-contrast'])
+      await this.page.emulateMedia({ colorScheme: 'light' })
+    }
     await this.page.setViewportSize(NARROW)
     await this.screenshot(`${name}-narrow`)
     if (await this.page.evaluate(() => document.documentElement.scrollWidth > innerWidth))

@@ -2,7 +2,7 @@
 // with records in three partitions, the topic `odd` with markup in its records, the group `billing` with lag on
 // `orders`, and a group whose ID is markup.
 import assert from 'node:assert/strict'
-import { withConsole } from './browser.mjs'
+import { IS_FIREFOX, withConsole } from './browser.mjs'
 import { reassignPartitions, runningClients, stoppedClients } from './cluster.mjs'
 import { useWithoutLogin } from './compose.mjs'
 import { editExactly } from './edits.mjs'
@@ -71,7 +71,7 @@ const tests = {
           await driver.goto(`#/${each}`)
           if (each.endsWith('records')) await page.locator('.more').first().click()
           await driver.checkAll(each.replaceAll('/', '-') || 'overview')
-          await new Keyboard(page).assertAllReachable()
+          if (!IS_FIREFOX) await new Keyboard(page).assertAllReachable()
         })
       }
     })
@@ -81,7 +81,13 @@ const tests = {
   async actions() {
     await withConsole({ base, screenshotDir }, async (page, driver) => {
       const button = name => page.getByRole('button', { name, exact: true })
-      const fill = (label, text) => page.getByRole('dialog').getByLabel(label, { exact: true }).fill(text)
+      const fill = async (label, text) => {
+        const field = page.getByRole('dialog').getByLabel(label, { exact: true })
+        // In Firefox, Playwright fails to select the old value of a number field.
+        await field.press('Control+a')
+        await field.press('Delete')
+        await field.fill(text)
+      }
       const confirm = name => page.getByRole('dialog').getByRole('button', { name, exact: true }).click()
       const expectNotification = text => page.locator('.notification', { hasText: text }).waitFor()
       const row = text => page.getByRole('row').filter({ hasText: text })

@@ -179,7 +179,8 @@ public final class Child implements AutoCloseable {
         }
     }
 
-    private void signal(String name) {
+    /// Sends a signal, such as `QUIT`.
+    public void signal(String name) {
         Ended ended =
                 run(
                         out.resolveSibling("signal"),

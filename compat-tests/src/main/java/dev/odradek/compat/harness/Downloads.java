@@ -40,6 +40,12 @@ public final class Downloads {
                 });
     }
 
+    /// Returns the directory with the files that a profile of `compat-tests/store/pom.xml` selects.
+    public static Path profile(String name) {
+        return dependencies(
+                Home.remoteStore().resolve(name), "compat-tests/store/pom.xml", "-P" + name);
+    }
+
     /// Returns `directory`, after creating it unless it exists. It is filled under a temporary
     /// name, because other test JVMs may need it too.
     public static Path createOnce(Path directory, Consumer<Path> fill) {

@@ -72,11 +72,7 @@ public final class AivenPlugin {
     }
 
     private static String classPath() {
-        Path jars =
-                Downloads.dependencies(
-                        Home.remoteStore().resolve("aiven"),
-                        "compat-tests/store/pom.xml",
-                        "-Paiven");
+        Path jars = Downloads.profile("aiven");
         Path classes =
                 Downloads.createOnce(
                         Home.remoteStore().resolve("aiven-s3"), target -> compile(jars, target));

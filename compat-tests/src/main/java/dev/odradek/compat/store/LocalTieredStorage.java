@@ -1,7 +1,6 @@
 package dev.odradek.compat.store;
 
 import dev.odradek.compat.harness.Downloads;
-import dev.odradek.compat.harness.Home;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -11,11 +10,7 @@ public final class LocalTieredStorage {
 
     /// Returns the broker settings that enable tiered storage in the directory.
     public static Map<String, String> settings(Path directory) {
-        Path jars =
-                Downloads.dependencies(
-                        Home.remoteStore().resolve("local-tiered-storage"),
-                        "compat-tests/store/pom.xml",
-                        "-Plocal-tiered-storage");
+        Path jars = Downloads.profile("local-tiered-storage");
         return Map.of(
                 "remote.log.storage.system.enable",
                 "true",

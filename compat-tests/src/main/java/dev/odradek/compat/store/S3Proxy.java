@@ -89,11 +89,7 @@ public final class S3Proxy implements AutoCloseable {
     }
 
     private Child launch() {
-        Path jars =
-                Downloads.dependencies(
-                        Home.remoteStore().resolve("s3proxy"),
-                        "compat-tests/store/pom.xml",
-                        "-Ps3proxy");
+        Path jars = Downloads.profile("s3proxy");
         var command = new ArrayList<>(List.of(Home.java(), "-Xmx1g", "-XX:+UseSerialGC"));
         command.addAll(jvm);
         command.addAll(

@@ -2,15 +2,19 @@ package dev.odradek.compat.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.clients.programs.Produce;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.ForeignClient;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.NumberedLines;
 import dev.odradek.compat.harness.NumberedTopic;
+import dev.odradek.compat.traffic.Topics;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +28,7 @@ class ForeignClientsIT {
     private static final int PARTITIONS = 4;
     private static final long RECORDS = Long.getLong("odradek.compat.records", 12_000L);
     private static final int COPIED = 10_000;
+    private static final int TRANSACTION_RECORDS = 200;
     private static final Path LINES = Home.work().resolve("numbered-lines");
 
     @BeforeAll
@@ -50,6 +55,46 @@ class ForeignClientsIT {
             consume(client, node, codec, check, RECORDS - check.read());
 
             assertThat(check.read()).isEqualTo(RECORDS);
+        }
+    }
+
+    /// The default build does not install Go.
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"SARAMA, snappy", "KAFKA_GO, gzip"})
+    void goClientsResumeAcrossRestartsAndKills(ForeignClient client, String codec) {
+        everyRecordIsReadOnceAndInOrderAcrossRestartsAndKills(client, codec);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void readsTransactionsOfTheJavaClientFromManySegments(ForeignClient client) {
+        try (Node node = start("foreign-segments", client)) {
+            new Topics(node.bootstrap())
+                    .create("codec-lz4", PARTITIONS, Map.of("internal.segment.bytes", "20000"));
+            var clients =
+                    Clients.of(node.bootstrap())
+                            .with("transactional.id", "writer")
+                            .with("compression.type", "lz4");
+            try (var producer = clients.producer()) {
+                producer.initTransactions();
+                for (int first = 0; first < COPIED; first += TRANSACTION_RECORDS) {
+                    producer.beginTransaction();
+                    for (int n = first; n < first + TRANSACTION_RECORDS; n++) {
+                        var _ =
+                                producer.send(
+                                        new ProducerRecord<>(
+                                                "codec-lz4",
+                                                n % PARTITIONS,
+                                                new byte[0],
+                                                Produce.value(n)));
+                    }
+                    producer.commitTransaction();
+                }
+            }
+
+            consume(client, node, "lz4", new NumberedLines(PARTITIONS), COPIED);
         }
     }
 

@@ -59,15 +59,34 @@ class ConsoleIT {
 
     @Test
     void everyActionWorks() throws Exception {
+        performEveryAction(Map.of());
+    }
+
+    @Tag("long")
+    @Test
+    void everyActionWorksInFirefox() throws Exception {
+        performEveryAction(Browser.firefox());
+    }
+
+    @Tag("long")
+    @Test
+    void everyPageIsAccessibleInFirefox() {
+        Map<String, String> firefox = Browser.firefox();
+        try (ConsoleStub stub = ConsoleStub.start()) {
+            Browser.run("pages.mjs", "pages", stub.address(), firefox);
+        }
+    }
+
+    private void performEveryAction(Map<String, String> browser) throws Exception {
         var settings = Map.of("odradek.http.port", Integer.toString(port));
         try (Node node = Node.create("console", settings)) {
             node.format(Kind.ODRADEK).start(Kind.ODRADEK);
             fill(Clients.of(node.bootstrap()));
 
             try (var _ = Clients.of(node.bootstrap()).with("client.id", "pusher").producer()) {
-                Browser.run("actions", address);
+                Browser.run("pages.mjs", "actions", address, browser);
             }
-            Browser.run("text", address);
+            Browser.run("pages.mjs", "text", address, browser);
         }
     }
 

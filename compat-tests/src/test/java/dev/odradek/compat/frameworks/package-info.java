@@ -1,4 +1,4 @@
-/// Exactly-once processing with Kafka Streams, Kafka Connect and Apache Flink.
+/// Processing with Kafka Streams, Kafka Connect, Debezium, Apache Flink and Apache Spark.
 @NullMarked
 package dev.odradek.compat.frameworks;
 

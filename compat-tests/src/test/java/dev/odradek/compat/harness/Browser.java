@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Runs scripted tests of the console in Chromium.
+/// Runs scripted tests of the console, by default in Chromium.
 public final class Browser {
     static final Path SCRIPTS = Path.of("compat-tests/src/test/resources/console");
 
@@ -24,6 +24,15 @@ public final class Browser {
         if (binary().isEmpty()) {
             Requirement.missing("chromium", "apt-get install chromium");
         }
+    }
+
+    /// Returns the variables that select Firefox. Skips the test if it is not installed.
+    public static Map<String, String> firefox() {
+        Optional<Path> firefox = Requirement.findOnPath("firefox-esr", "firefox");
+        if (firefox.isEmpty()) {
+            Requirement.missing("firefox", "apt-get install firefox-esr");
+        }
+        return Map.of("FIREFOX", firefox.orElseThrow().toString());
     }
 
     /// Runs a test in `console/pages.mjs`. Screenshots are saved in `target/console`.

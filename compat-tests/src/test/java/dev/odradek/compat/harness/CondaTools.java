@@ -9,7 +9,8 @@ import java.util.Map;
 public enum CondaTools {
     ACTIONLINT("actionlint", ".ci/clients"),
     HELM("kubernetes", ".ci/kubernetes"),
-    KUBERNETES("kubernetes", ".ci/kubernetes --cluster");
+    KUBERNETES("kubernetes", ".ci/kubernetes --cluster"),
+    SERVERS("servers", ".ci/integrations");
 
     private final String directory;
     private final String installer;
@@ -19,14 +20,25 @@ public enum CondaTools {
         this.installer = installer;
     }
 
+    /// Returns the command of a program. Skips the test if it is missing.
+    public String find(String program) {
+        require(program);
+        Path file = bin().resolve(program);
+        return Files.isExecutable(file) ? file.toString() : program;
+    }
+
     /// Returns an environment with the programs on its `PATH`. Skips the test if one is missing.
     public Map<String, String> require(String... programs) {
-        Path installed = Home.checkout().resolve("compat-tests/target/" + directory + "/bin");
+        Path installed = bin();
         for (String program : programs) {
             if (!Files.isExecutable(installed.resolve(program)) && !Requirement.isOnPath(program)) {
                 Requirement.missing(program, installer + ", which needs micromamba");
             }
         }
         return Map.of("PATH", installed + File.pathSeparator + System.getenv("PATH"));
+    }
+
+    private Path bin() {
+        return Home.checkout().resolve("compat-tests/target/" + directory + "/bin");
     }
 }

@@ -123,6 +123,38 @@ public enum ForeignClient {
         public void require() {
             NodeJs.require("@platformatic/kafka");
         }
+    },
+    SARAMA {
+        @Override
+        public List<String> codecs() {
+            return List.of("none", "gzip", "snappy", "lz4");
+        }
+
+        @Override
+        List<String> program() {
+            return GoClients.program("sarama");
+        }
+
+        @Override
+        public void require() {
+            GoClients.require();
+        }
+    },
+    KAFKA_GO {
+        @Override
+        public List<String> codecs() {
+            return List.of("none", "gzip", "snappy", "lz4");
+        }
+
+        @Override
+        List<String> program() {
+            return GoClients.program("kafka-go");
+        }
+
+        @Override
+        public void require() {
+            GoClients.require();
+        }
     };
 
     static final String PYTHON = "/usr/bin/python3";
@@ -223,7 +255,7 @@ public enum ForeignClient {
     }
 
     /// Returns the path of a client script in the test resources.
-    static String resource(String name) {
+    public static String resource(String name) {
         return Home.checkout()
                 .resolve("compat-tests/src/test/resources/clients")
                 .resolve(name)

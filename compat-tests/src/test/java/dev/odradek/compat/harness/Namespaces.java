@@ -22,10 +22,20 @@ public final class Namespaces {
         return unshare(directory, "--mount");
     }
 
+    /// A user namespace in which root appears as another user, but keeps its files. Other users
+    /// need no prefix.
+    public static List<String> withoutRoot(Path directory) {
+        return isRoot() ? unshare(directory, "--map-user=65534", "--map-group=65534") : List.of();
+    }
+
+    private static boolean isRoot() {
+        return System.getProperty("user.name").equals("root");
+    }
+
     private static List<String> unshare(Path directory, String... options) {
         Requirement.program("unshare", "util-linux");
         var command = new ArrayList<>(List.of("unshare"));
-        if (!System.getProperty("user.name").equals("root")) {
+        if (!isRoot()) {
             command.addAll(List.of("--user", "--map-root-user"));
         }
         command.addAll(List.of(options));

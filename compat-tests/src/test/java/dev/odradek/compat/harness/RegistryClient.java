@@ -31,11 +31,7 @@ public enum RegistryClient {
     private List<String> program() {
         return switch (this) {
             case CONFLUENT_JAVA -> {
-                Path flink =
-                        Downloads.dependencies(
-                                Home.remoteStore().resolve("registry-client"),
-                                "compat-tests/store/pom.xml",
-                                "-Pregistry-client");
+                Path flink = Downloads.profile("registry-client");
                 yield List.of(
                         Home.java(),
                         "-XX:TieredStopAtLevel=1",

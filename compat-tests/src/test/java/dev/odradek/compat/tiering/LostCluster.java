@@ -162,6 +162,23 @@ final class LostCluster {
         return entries;
     }
 
+    /// Checks the restored records, and that new ones follow them.
+    static List<Entry> checkRestored(String bootstrap, List<Entry> orders) {
+        assertThat(read(bootstrap, ORDERS, 0)).isEqualTo(orders);
+        assertThat(read(bootstrap, PAYMENTS, 0))
+                .extracting(Entry::key)
+                .containsExactly("committed");
+        assertThat(new Topics(bootstrap).end(ORDERS, 1)).isZero();
+
+        write(bootstrap, ORDERS, 0, "new", 3);
+
+        List<Entry> all = read(bootstrap, ORDERS, 0);
+        assertThat(all).startsWith(orders.toArray(Entry[]::new)).hasSize(orders.size() + 3);
+        assertThat(all.get(orders.size()).offset()).isEqualTo(9);
+        assertThat(all.getLast().leaderEpoch()).isGreaterThan(orders.getLast().leaderEpoch());
+        return all;
+    }
+
     /// Runs `odradek-restore.sh` with the properties of a node.
     static Child.Ended restore(Node node, String bootstrap, String... options) {
         var command =

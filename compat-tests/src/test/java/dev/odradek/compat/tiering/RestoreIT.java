@@ -54,23 +54,6 @@ class RestoreIT {
                 .collect(Collectors.toMap(file -> file, file -> file.toFile().lastModified()));
     }
 
-    /// Checks the restored records, and that new ones follow them.
-    private static List<Entry> checkRestored(String bootstrap, List<Entry> orders) {
-        assertThat(LostCluster.read(bootstrap, ORDERS, 0)).isEqualTo(orders);
-        assertThat(LostCluster.read(bootstrap, PAYMENTS, 0))
-                .extracting(Entry::key)
-                .containsExactly("committed");
-        assertThat(new Topics(bootstrap).end(ORDERS, 1)).isZero();
-
-        LostCluster.write(bootstrap, ORDERS, 0, "new", 3);
-
-        List<Entry> all = LostCluster.read(bootstrap, ORDERS, 0);
-        assertThat(all).startsWith(orders.toArray(Entry[]::new)).hasSize(orders.size() + 3);
-        assertThat(all.get(orders.size()).offset()).isEqualTo(9);
-        assertThat(all.getLast().leaderEpoch()).isGreaterThan(orders.getLast().leaderEpoch());
-        return all;
-    }
-
     @Test
     void restoredTopicsAreServedByEveryReplicaAndSurviveRestarts() throws IOException {
         Path bucket = emptyBucket("restore");
@@ -99,7 +82,7 @@ class RestoreIT {
                             "2 of 2 topics restored",
                             "never share a bucket prefix");
             assertThat(objects(bucket)).containsAllEntriesOf(objects);
-            List<Entry> all = checkRestored(bootstrap, orders);
+            List<Entry> all = LostCluster.checkRestored(bootstrap, orders);
             LostCluster.awaitCopied(topics, ORDERS, 0, 10);
 
             for (Member member : cluster.members()) {
@@ -215,7 +198,7 @@ class RestoreIT {
 
             assertThat(succeeded(LostCluster.restore(node, node.bootstrap())))
                     .contains("Restored topic orders", "Restored topic payments");
-            checkRestored(node.bootstrap(), orders);
+            LostCluster.checkRestored(node.bootstrap(), orders);
             assertThat(succeeded(LostCluster.restore(node, node.bootstrap(), "--topic", "ord.*")))
                     .contains("is already in the cluster")
                     .doesNotContain(PAYMENTS);
@@ -241,7 +224,7 @@ class RestoreIT {
 
                 member.stop().become(Kind.KAFKA).start();
 
-                checkRestored(cluster.bootstrap(), orders);
+                LostCluster.checkRestored(cluster.bootstrap(), orders);
             }
         }
     }
