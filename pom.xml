@@ -59,7 +59,7 @@
 
   <properties>
     <!-- The version of Odradek. After a change, package/copy-version.sh updates the files that cannot refer to it. -->
-    <revision>1.1.0</revision>
+    <revision>1.2.0</revision>
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

@@ -1,7 +1,7 @@
 # The services that compose.yaml and cluster.yaml extend. This file is not started by itself.
 services:
   odradek:
-    image: ${ODRADEK_IMAGE:-odradek:1.1.0}
+    image: ${ODRADEK_IMAGE:-odradek:1.2.0}
     # The image is built locally. A registry may have an unrelated image of the same name.
     pull_policy: never
     # The image declares these as volumes, so every `down` would otherwise leave anonymous volumes behind.
