@@ -131,6 +131,10 @@ public final class DynamicRules {
             if (error != null) {
                 throw new InvalidSettingException(error);
             }
+            if (value != null && setting.bounds().mistake(value) instanceof String mistake) {
+                throw new InvalidSettingException(
+                        "Invalid value %s for configuration %s: %s".formatted(text, name, mistake));
+            }
         });
         if (forOneBroker) {
             rejectMatching(

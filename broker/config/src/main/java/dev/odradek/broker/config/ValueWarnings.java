@@ -31,6 +31,10 @@ final class ValueWarnings {
                                 "Using %s instead of %s=%s because the value must be positive"
                                         .formatted(setting.whenNotPositive(), name, number));
                     }
+                    if (setting.tryParse(text) instanceof Object value
+                            && setting.bounds().mistake(value) instanceof String mistake) {
+                        warnings.add("Check %s=%s: %s".formatted(name, text, mistake));
+                    }
                     if (DynamicUpdateChecks.CONNECTIONS.contains(setting)
                             && isZero(setting.tryParse(text))) {
                         warnings.add("No client can connect because " + name + "=0");

@@ -22,6 +22,12 @@ public sealed interface Bounds {
         return value;
     }
 
+    /// Returns why an accepted value cannot be what the user meant, or null. Nodes still use such a
+    /// value, but an update cannot set it.
+    default @Nullable String mistake(Object value) {
+        return null;
+    }
+
     /// Returns the valid value nearest to an invalid one, or null if there is no such value.
     default @Nullable Object nearest(Object value) {
         return null;
@@ -226,6 +232,14 @@ public sealed interface Bounds {
         @Override
         public String rule() {
             return "a regular expression in RE2 syntax without large nested repetitions";
+        }
+
+        /// The patterns select topics, whose names have no commas.
+        @Override
+        public @Nullable String mistake(Object value) {
+            return value.toString().replaceAll("\\{[\\d,]*}", "").contains(",")
+                    ? "it is a regular expression and not a list, so separate topics with |"
+                    : null;
         }
     }
 
