@@ -100,6 +100,8 @@ class ProtectedTopicsTest {
         assertRejected(set(ORDERS, "retention.ms", "4999999"));
         assertRejected(set(ORDERS, "retention.ms", null));
         assertRejected(set(ORDERS, "retention.bytes", "1000000000"));
+        assertThatThrownBy(set(ORDERS, "retention.bytes", "1000000000")::get)
+                .hasMessageContaining("retention.bytes is inherited");
         assertRejected(set(ORDERS, "cleanup.policy", "compact"));
         assertRejected(set(BROKERS, "log.retention.bytes", "1"));
         assertRejected(

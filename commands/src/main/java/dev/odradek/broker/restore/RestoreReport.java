@@ -158,7 +158,7 @@ final class RestoreReport {
                   - records after the last offsets above, which had not been copied yet
                   - topics without any copied segment, and such partitions after the last one above
                   - segments under other key prefixes than rsm.config.key.prefix and --key-prefix
-                  - topic configs, group offsets, transactional IDs, ACLs, users and quotas
+                  - schemas, topic configs, group offsets, transactional IDs, ACLs, users and quotas
                 Restart any producer that connected to the cluster before the restore.
                 """);
         out.print(

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// may only be raised where it is set, or be lifted.
 final class RetentionGuard {
     private static final String REMOTE_STORAGE = "remote.storage.enable";
+    private static final String INHERITED =
+            " The current %s is inherited, and may differ between brokers, so the new value cannot be compared with it.";
 
     /// The topic configs that limit retention, by the name of their dynamic broker default.
     private static final Map<String, String> LIMITS =
@@ -47,7 +49,7 @@ final class RetentionGuard {
         Predicate<String> isGuarded =
                 topic -> topics.contains(topic) && TopicMirror.of(image, topic) == null;
         if (isTopic && isOn(before) && !isOn(after) && isGuarded.test(resource.name())) {
-            return rejection(REMOTE_STORAGE, resource.name());
+            return rejection(REMOTE_STORAGE, resource.name(), "");
         }
         for (var limit : LIMITS.entrySet()) {
             String key = isTopic ? limit.getValue() : limit.getKey();
@@ -64,7 +66,8 @@ final class RetentionGuard {
                                                     .containsKey(limit.getValue()));
             Optional<String> guarded = affected.filter(isGuarded).findFirst();
             if (guarded.isPresent()) {
-                return rejection(key, guarded.get());
+                String hint = before.containsKey(key) ? "" : INHERITED.formatted(key);
+                return rejection(key, guarded.get(), hint);
             }
         }
         return ApiError.NONE;
@@ -92,10 +95,11 @@ final class RetentionGuard {
         return value < 0 ? Long.MAX_VALUE : value;
     }
 
-    private static ApiError rejection(String key, String topic) {
+    private static ApiError rejection(String key, String topic, String hint) {
         return new ApiError(
                 ErrorCode.POLICY_VIOLATION,
                 ProtectedTopics.rejection(
-                        "make a change of " + key + " that could delete records of", topic));
+                                "make a change of " + key + " that could delete records of", topic)
+                        + hint);
     }
 }
