@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -18,18 +19,36 @@ record WrittenKeys(ObjectStore objects) {
     /// Returns any one key with this prefix, or none.
     List<String> first(String prefix) throws StoreException {
         String stored = storedPrefix(prefix);
-        return firstStored(stored).map(key -> written(prefix, stored, key)).stream().toList();
+        List<String> keys = objects.list(stored, "", 1);
+        for (String key : keys) {
+            checkListed(stored, key);
+        }
+        return keys.stream().map(key -> written(prefix, stored, key)).toList();
     }
 
     void forEach(String prefix, Consumer<String> action) throws StoreException {
         String stored = storedPrefix(prefix);
+        var other = new AtomicReference<>(stored);
         objects.forEachKey(
                 stored,
                 key -> {
                     if (key.startsWith(stored)) {
                         action.accept(written(prefix, stored, key));
+                    } else {
+                        other.set(key);
                     }
                 });
+        checkListed(stored, other.get());
+    }
+
+    /// Such a key may be one of ours under another name, so the listing proves nothing.
+    private static void checkListed(String prefix, String key) throws StoreException {
+        if (!key.startsWith(prefix)) {
+            throw new StoreException(
+                    Kind.MISCONFIGURED,
+                    "Listing the prefix %s returned a key that does not start with it. Set rsm.config.key.prefix as the store shows it"
+                            .formatted(prefix));
+        }
     }
 
     private static String written(String prefix, String storedPrefix, String key) {

@@ -71,6 +71,22 @@ class WrittenKeysTest {
     }
 
     @Test
+    void concludesNothingFromAStoreThatRenamesKeysInAnotherWay() {
+        var store =
+                new RecordingObjects() {
+                    @Override
+                    public List<String> list(String prefix, String after, int limit) {
+                        return super.list(prefix.replace("./", ""), after, limit);
+                    }
+                };
+
+        assertThat(failure(Kind.MISCONFIGURED, () -> keys(store, "./kafka/", "kafka/a.log")))
+                .contains("key.prefix");
+        assertThat(failure(Kind.MISCONFIGURED, () -> new WrittenKeys(store).first("./kafka/")))
+                .contains("key.prefix");
+    }
+
+    @Test
     void omitsAnotherClustersKeysWithoutTheSlash() throws StoreException {
         assertThat(keys(new RecordingObjects(), "/kafka/", "kafka/a.log")).isEmpty();
         assertThat(keys(new RecordingObjects(), "/kafka/", "kafka/a.log", "/kafka/b.log"))
