@@ -714,8 +714,7 @@ final class LogSchedule implements DiskSchedule {
     private void checkSecondRecovery() {
         List<ModelBatch> batches = content();
         String offsets = startEndAndHighWatermark();
-        var producers =
-                new TreeSet<>(log.activeProducers().stream().map(Object::toString).toList());
+        List<ActiveProducer> producers = log.activeProducers();
         var epochs = epochs();
         boolean cut = logIsDurable && model.isSettled() && random.nextBoolean();
         end(cut);
@@ -729,11 +728,22 @@ final class LogSchedule implements DiskSchedule {
         if (!cut) {
             // Only without a power loss, which may lose the only snapshot of producers whose
             // records were deleted.
-            assertThat(new TreeSet<>(log.activeProducers().stream().map(Object::toString).toList()))
+            List<ActiveProducer> again = log.activeProducers();
+            var kept = new ArrayList<>(producers);
+            kept.removeIf(each -> !again.contains(each) && hasOnlyDeletedBatches(each));
+            assertThat(again)
                     .as("producers after a second recovery")
-                    .isEqualTo(producers);
+                    .containsExactlyInAnyOrderElementsOf(kept);
         }
         assertThat(epochs()).as("epochs after a second recovery").isEqualTo(epochs);
+    }
+
+    /// Recovery finds such a producer only while the recovery point is in a segment below the log
+    /// start offset, because it then scans that segment.
+    private boolean hasOnlyDeletedBatches(ActiveProducer found) {
+        ModelProducers.Producer producer = model.producers().byId.get(found.producerId());
+        return Exemption.STATE_OF_DELETED_RECORDS.appliesIf(
+                producer != null && producer.lastOffset < log.logStartOffset());
     }
 
     /// Omits the last stable offset: as in Kafka, a snapshot does not record that a transaction
