@@ -189,9 +189,12 @@ class ShareGroupsAgreeWithKafkaTest {
             List<ScenarioShareStates.PendingStateRequest> stateRequests =
                     scenario.shareStates().pendingRequests();
             assertThat(stateRequests).as(() -> recentHistory()).hasSameSizeAs(kafkaInitializations);
+            var inFlight = new HashMap<String, Long>();
             for (int i = 0; i < kafkaInitializations.size(); i++) {
                 compareOffsets(
-                        stateRequests.get(i).partitions(), partitions(kafkaInitializations.get(i)));
+                        stateRequests.get(i).partitions(),
+                        partitions(kafkaInitializations.get(i)),
+                        inFlight);
             }
             if (!isRejected) {
                 for (var request : stateRequests) {
@@ -219,10 +222,15 @@ class ShareGroupsAgreeWithKafkaTest {
             compareLogs();
         }
 
-        /// A retry repeats the start offset of the first attempt, whereas Kafka chooses again
-        /// between 0 and `share.auto.offset.reset`. [ShareStateInitializationTest] covers retries.
+        /// A retry repeats the start offset of the first attempt, also that of a reset in flight,
+        /// whereas Kafka chooses again between 0 and `share.auto.offset.reset`.
+        /// [ShareStateInitializationTest] covers retries.
+        ///
+        /// @param inFlight the start offsets of the earlier requests that have no response yet
         private void compareOffsets(
-                Map<String, Map<Integer, Long>> actual, Map<String, Map<Integer, Long>> expected) {
+                Map<String, Map<Integer, Long>> actual,
+                Map<String, Map<Integer, Long>> expected,
+                Map<String, Long> inFlight) {
             var comparable = new TreeMap<String, Map<Integer, Long>>();
             actual.forEach((topic, offsets) -> {
                 Map<Integer, Long> kafkaOffsets = expected.getOrDefault(topic, Map.of());
@@ -230,7 +238,9 @@ class ShareGroupsAgreeWithKafkaTest {
                 copy.replaceAll((p, offset) -> {
                     boolean isRetry = !attempted.add(topic + "/" + p);
                     long kafkaOffset = kafkaOffsets.getOrDefault(p, offset);
-                    return isRetry && offset <= 0 && kafkaOffset <= 0 ? kafkaOffset : offset;
+                    boolean isRepeated = offset.equals(inFlight.put(topic + "/" + p, offset));
+                    boolean mayDiffer = isRepeated || (isRetry && offset <= 0);
+                    return mayDiffer && kafkaOffset <= 0 ? kafkaOffset : offset;
                 });
                 comparable.put(topic, copy);
             });
