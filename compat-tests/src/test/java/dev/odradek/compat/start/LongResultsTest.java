@@ -72,6 +72,20 @@ class LongResultsTest {
         assertThat(ended.out()).containsPattern("FAILED +one +b");
     }
 
+    @Test
+    void repeatsAFailedClassInItsModuleAndNotInAReleasedVersion() {
+        String setup =
+                """
+                for module in {.,a,b,c}/target/released/log log; do
+                  mkdir -p $module/src/test/java/p; touch $module/src/test/java/p/XTest.java
+                done
+                echo 'echo [ERROR] Tests run: 1, Failures: 1, Errors: 0 -- in p.XTest' >b.sh
+                """;
+
+        assertThat(run("one", setup, "").out())
+                .contains("Repeat with: mvn verify -pl log -am -Dtest=XTest");
+    }
+
     @ParameterizedTest
     @CsvSource({"env, FAILED", ".ci/without-tools, passed"})
     void acceptsMissingToolsOnlyInAStepThatHidesThem(String wrapper, String result) {
