@@ -94,6 +94,12 @@ public final class Child implements AutoCloseable {
         return read(err);
     }
 
+    /// Returns all of standard output and error. Assertions need this instead of [#printed], which
+    /// omits earlier lines.
+    public String output() {
+        return out() + err();
+    }
+
     /// Writes a line to the standard input of the process.
     public void type(String line) {
         try {

@@ -59,7 +59,8 @@ class FrozenFollowerIT {
                 long pauseMs = writeMs(producer);
                 long nextMs = writeMs(producer);
                 probe.awaitOutOfSync(FROZEN);
-                assertThat(cluster.printed()).contains("Follower " + FROZEN + " is slow");
+                assertThat(leader.node().process().output())
+                        .contains("Follower " + FROZEN + " is slow");
                 assertThat(EarlyFenceGauges.scrape(httpPort))
                         .contains(
                                 "odradek_server_replication_slowfollowerpartitions{follower=\"4\"} 1");
@@ -68,7 +69,7 @@ class FrozenFollowerIT {
                 new Topics(bootstrap).awaitInSync(TOPIC, Duration.ofMinutes(2));
                 Await.until(
                         "the end of the hold is logged",
-                        () -> cluster.printed().contains("is no longer held out"));
+                        () -> leader.node().process().output().contains("is no longer held out"));
                 new Figures("frozen follower beside " + others + ", ms", "")
                         .row("first write", pauseMs)
                         .row("next write", nextMs)

@@ -76,10 +76,10 @@ class SlowDiskIT {
                         .print();
                 assertThat(stalledMs).isLessThan(FAILURE_TIMEOUT_MS / 2);
                 assertThat(slowMs).isGreaterThan(SLOW_AFTER_MS);
-                assertThat(cluster.member(CONTROLLER).node().process().printed())
+                assertThat(cluster.member(CONTROLLER).node().process().output())
                         .contains("Log directory " + disk + " of broker 2 is stalled")
                         .contains("Broker 2 is slow. Flushes in " + disk);
-                assertThat(cluster.member(KAFKA).node().process().printed())
+                assertThat(cluster.member(KAFKA).node().process().output())
                         .doesNotContain("latency-probe");
             }
         }

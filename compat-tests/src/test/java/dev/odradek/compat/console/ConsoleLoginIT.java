@@ -52,7 +52,7 @@ class ConsoleLoginIT {
         settings.put("odradek.http.console.anonymous", "everyone");
         try (Node node = start("console-everyone")) {
             browse("everyone", "http", Map.of());
-            assertThat(node.process().printed()).contains("The console needs no login");
+            assertThat(node.process().output()).contains("The console needs no login");
         }
     }
 
@@ -74,7 +74,7 @@ class ConsoleLoginIT {
 
                 browse("oauth", "http", Map.of("TOKEN", token, "FOREIGN_TOKEN", foreign));
 
-                assertThat(node.process().printed())
+                assertThat(node.process().output())
                         .contains("OAuth token; TOKENS: invalid token")
                         .doesNotContain(token, foreign);
             }

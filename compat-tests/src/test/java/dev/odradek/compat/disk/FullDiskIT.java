@@ -120,7 +120,7 @@ class FullDiskIT {
                                 () -> {
                                     member.poll(Duration.ofMillis(100));
                                     return node.process()
-                                            .printed()
+                                            .output()
                                             .contains("log of partition __consumer_offsets");
                                 });
 

@@ -62,7 +62,7 @@ class ThinDiskIT {
             long acknowledged = produceUntilItFails(node, disk, neighborSyncs);
 
             Path data = node.dataDirectory();
-            assertThat(node.process().printed())
+            assertThat(node.process().output())
                     .contains(data + " failed and accepts no more writes");
             Map<Integer, Long> flushed = recoveryPoints(data);
             node.kill();

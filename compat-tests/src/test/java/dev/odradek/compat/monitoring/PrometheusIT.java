@@ -79,7 +79,7 @@ class PrometheusIT {
                                     + "topic=\"read\",partition=\"0\"} 2\n")
                     .contains("kafka_consumergroup_lag_seconds{consumergroup=\"a ")
                     .contains("num_partitions{state=\"active\"} ");
-            assertThat(node.process().printed()).doesNotContain(" ERROR ");
+            assertThat(node.process().output()).doesNotContain(" ERROR ");
         }
     }
 

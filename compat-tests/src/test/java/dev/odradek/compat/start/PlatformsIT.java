@@ -65,7 +65,7 @@ class PlatformsIT {
             node.start(Node.Kind.ODRADEK);
             CODECS.forEach(codec -> produce(clients, codec));
             String maps = Files.readString(Path.of("/proc/" + node.process().pid() + "/maps"));
-            assertThat(node.process().printed()).doesNotContain(" ERROR ");
+            assertThat(node.process().output()).doesNotContain(" ERROR ");
             node.kill().start(Node.Kind.ODRADEK);
             CODECS.forEach(codec -> consume(clients, codec));
             node.stop();
