@@ -78,9 +78,7 @@ class CheckAgreementIT {
                             .as(scenario.name())
                             .containsIgnoringCase(cause);
                     assertThat(start.awaitExit(TIMEOUT)).as(scenario.name()).isNotZero();
-                    assertThat(start.out() + start.err())
-                            .as(scenario.name())
-                            .containsIgnoringCase(cause);
+                    assertThat(start.output()).as(scenario.name()).containsIgnoringCase(cause);
                 }
             }
         }

@@ -99,7 +99,7 @@ class OldLibrdkafkaIT {
             String line =
                     "Old client \"%s\" (User:alice, 127.0.0.1) sent a repeated SCRAM nonce"
                             .formatted(mechanism);
-            Await.until(line, () -> (node.process().out() + node.process().err()).contains(line));
+            Await.until(line, () -> node.process().output().contains(line));
         }
     }
 

@@ -57,7 +57,7 @@ class LogCompactionTesterIT {
                             Node.kafkaTool(
                                     "org.apache.kafka.tools.LogCompactionTester", arguments))) {
                 int status = tool.awaitExit(Duration.ofMinutes(3));
-                String output = tool.out() + tool.err();
+                String output = tool.output();
                 assertThat(status).as(output).isZero();
                 assertThat(output)
                         .contains("0 mismatches")

@@ -153,7 +153,7 @@ class ZooKeeperMigrationIT {
     private static void assertRefuses(Node node, String reason) {
         Child process = node.launch(Kind.ODRADEK);
         assertThat(process.awaitExit(Duration.ofMinutes(2))).as(process.printed()).isEqualTo(1);
-        assertThat(process.out() + process.err()).contains(reason);
+        assertThat(process.output()).contains(reason);
     }
 
     private static Admin admin(Node node) {

@@ -159,7 +159,7 @@ public final class StockTool {
     public static Result runProcess(Path folder, String name, List<String> arguments) {
         try (Child child = start(folder, name, arguments)) {
             int status = child.awaitExit(Duration.ofSeconds(60));
-            return new Result(status, child.out() + child.err());
+            return new Result(status, child.output());
         }
     }
 

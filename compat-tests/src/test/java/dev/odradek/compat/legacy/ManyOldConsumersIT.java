@@ -68,8 +68,7 @@ class ManyOldConsumersIT {
                 }
             }
 
-            assertThat(node.process().out() + node.process().err())
-                    .doesNotContain("OutOfMemoryError", " ERROR ");
+            assertThat(node.process().output()).doesNotContain("OutOfMemoryError", " ERROR ");
             node.stop();
         } finally {
             for (Wire wire : wires) {

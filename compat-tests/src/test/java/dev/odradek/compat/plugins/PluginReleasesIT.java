@@ -79,7 +79,7 @@ class PluginReleasesIT {
             Child process = node.format(Node.Kind.ODRADEK).launch(Node.Kind.ODRADEK);
 
             assertThat(process.awaitExit(TIMEOUT)).isEqualTo(1);
-            assertThat(process.out() + process.err())
+            assertThat(process.output())
                     .contains("Previous$Unlinkable", "org.apache.kafka.clients.Metadata.<init>")
                     .contains("use a build for Kafka " + AppInfoParser.getVersion());
         }

@@ -110,7 +110,7 @@ class ManyPartitionsIT {
                 assertThat(filesAfterRandom).isLessThan(OPEN_FILES);
                 assertThat(filesAtStart).as("open files after startup").isLessThan(500);
                 assertThat(heapMib).isLessThan(HEAP_MIB);
-                assertThat(server.out() + server.err())
+                assertThat(server.output())
                         .containsPattern(
                                 "Loaded \\d+ logs .* restored "
                                         + PARTITIONS

@@ -173,7 +173,7 @@ class ToolScriptsIT {
         List<String> command = List.of(script.toString(), "--help");
         try (Child child = Child.start(directory, name, Map.of(), command)) {
             int status = child.awaitExit(TIMEOUT);
-            return result(status, child.out() + child.err());
+            return result(status, child.output());
         }
     }
 

@@ -79,7 +79,7 @@ class StoreFailuresIT {
 
             node.stop();
             assertThat(failures(node)).singleElement().asString().contains("SignatureDoesNotMatch");
-            assertThat(node.process().out() + node.process().err()).doesNotContain(wrongKey);
+            assertThat(node.process().output()).doesNotContain(wrongKey);
         }
     }
 
