@@ -641,9 +641,20 @@ final class LogSchedule implements DiskSchedule {
         // After a failed sync, only a reboot reveals what is on the device.
         boolean cut = cutPower || syncFails;
         end(cut);
+        long recoveryPoint = checkpointedRecoveryPoint();
         start(cut);
         if (random.nextInt(3) == 0) {
-            RECOVERY_REPEATABLE.check(this::checkSecondRecovery);
+            RECOVERY_REPEATABLE.check(() -> checkSecondRecovery(recoveryPoint));
+        }
+    }
+
+    private long checkpointedRecoveryPoint() {
+        try {
+            return OffsetCheckpoint.RECOVERY_POINT
+                    .readWithJournal(disk.mount(), SimulatedNode.DIRECTORY)
+                    .getOrDefault(SimulatedNode.ORDERS, 0L);
+        } catch (IOException e) {
+            throw new AssertionError(e);
         }
     }
 
@@ -711,7 +722,8 @@ final class LogSchedule implements DiskSchedule {
         }
     }
 
-    private void checkSecondRecovery() {
+    /// @param recoveryPoint the recovery point from which the first recovery started
+    private void checkSecondRecovery(long recoveryPoint) {
         List<ModelBatch> batches = content();
         String offsets = startEndAndHighWatermark();
         List<ActiveProducer> producers = log.activeProducers();
@@ -730,7 +742,8 @@ final class LogSchedule implements DiskSchedule {
             // records were deleted.
             List<ActiveProducer> again = log.activeProducers();
             var kept = new ArrayList<>(producers);
-            kept.removeIf(each -> !again.contains(each) && hasOnlyDeletedBatches(each));
+            kept.removeIf(
+                    each -> !again.contains(each) && isFromDeletedBatches(each, recoveryPoint));
             assertThat(again)
                     .as("producers after a second recovery")
                     .containsExactlyInAnyOrderElementsOf(kept);
@@ -738,12 +751,13 @@ final class LogSchedule implements DiskSchedule {
         assertThat(epochs()).as("epochs after a second recovery").isEqualTo(epochs);
     }
 
-    /// Recovery finds such a producer only while the recovery point is in a segment below the log
-    /// start offset, because it then scans that segment.
-    private boolean hasOnlyDeletedBatches(ActiveProducer found) {
+    /// Whether a recovery may know this producer only because it scanned deleted batches, which it
+    /// does if its recovery point is below the log start offset.
+    private boolean isFromDeletedBatches(ActiveProducer found, long recoveryPoint) {
         ModelProducers.Producer producer = model.producers().byId.get(found.producerId());
         return Exemption.STATE_OF_DELETED_RECORDS.appliesIf(
-                producer != null && producer.lastOffset < log.logStartOffset());
+                producer != null
+                        && Math.max(recoveryPoint, producer.lastOffset) < log.logStartOffset());
     }
 
     /// Omits the last stable offset: as in Kafka, a snapshot does not record that a transaction

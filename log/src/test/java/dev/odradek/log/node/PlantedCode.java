@@ -4,6 +4,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.FileSystemFlush;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.log.producer.ProducerStates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,6 +46,11 @@ public final class PlantedCode {
     public static boolean flushAndBelieve(FileSystemFlush fileSystem) {
         boolean _ = fileSystem.flush();
         return true;
+    }
+
+    public static void deleteAllSnapshots(ProducerStates producers, long offset)
+            throws IOException {
+        producers.deleteSnapshotsAfter(-1);
     }
 
     public static LeaderEpochs onlyLaterEpochs(LeaderEpochs epochs, int epoch, long offset) {

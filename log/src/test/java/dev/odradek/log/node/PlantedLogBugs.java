@@ -176,6 +176,25 @@ final class PlantedLogBugs {
                                             "finishProducers",
                                             "rebuildProducersTo"))
                             .foundBy(RECOVERY_REPEATABLE, 3, BUILD),
+                    bug(30, "PRODUCERS_NOT_REPLAYED")
+                            .describedAs(
+                                    "like KAFKA-7298: recovery forgets the producers of the batches after its snapshot")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.recover.LogRecovery",
+                                            "rebuildProducersTo",
+                                            "replayTo"))
+                            .foundBy(PRODUCERS_MATCH, 49, BUILD),
+                    bug(30, "RECOVERY_DELETES_OLDER_SNAPSHOTS")
+                            .describedAs(
+                                    "like KAFKA-7190: a second recovery forgets the producers whose records were deleted")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.recover.LogRecovery",
+                                            "finishProducers",
+                                            "deleteSnapshotsAfter",
+                                            "log.node.PlantedCode#deleteAllSnapshots"))
+                            .foundBy(RECOVERY_REPEATABLE, 513, BUILD),
                     bug(3, "TRUNCATION_NOT_FLUSHED")
                             .describedAs("KAFKA-7164: truncated records reappear after newer ones")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "forceTruncation"))
