@@ -92,7 +92,7 @@ export async function kafkaBroker(page, driver) {
   await driver.goto('#/topics')
   await driver.goto('')
   await expectRow({ Broker: '2', 'Bytes in': '≈ [1-9].*B/s' })
-  await expectRow({ Broker: '2', 'Log size': '19.7 KiB', Capacity: '.*iB' })
+  await expectRow({ Node: '2', 'Log size': '19.7 KiB', Capacity: '.*iB' })
   await expectSummary('Records', '3')
   await driver.checkAll('overview')
   await driver.goto('#/topics/orders')
