@@ -106,8 +106,14 @@ class CompanionScriptsIT {
 
         try (Child agent =
                 start("trogdor.sh", "agent", "-c", config, "-n", "node0", "--exec", task)) {
-            assertThat(agent.awaitExit(TIMEOUT)).as(agent::printed).isZero();
+            // Trogdor and Jetty each stop the agent's HTTP server in a shutdown hook. The two
+            // race, and the process may then never exit.
+            agent.awaitOutput(
+                    "the task has ended",
+                    out -> out.contains("Running agent shutdown hook"),
+                    TIMEOUT);
             assertThat(agent.out())
+                    .contains("Task succeeded")
                     .containsPattern("\"totalConnections\" *: *[1-9]")
                     .containsPattern("\"totalFailedConnections\" *: *0");
         }
