@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +52,9 @@ class CompanionScriptsIT {
              "clientNode": ["node0"], "bootstrapServers": "%s", "targetConnectionsPerSec": 20,
              "numThreads": 1, "action": "CONNECT"}
             """;
+
+    private static final Pattern TASK_STATUS =
+            Pattern.compile("Task succeeded with status [^}]*}|Task failed");
 
     private Node node;
 
@@ -106,12 +110,9 @@ class CompanionScriptsIT {
 
         try (Child agent =
                 start("trogdor.sh", "agent", "-c", config, "-n", "node0", "--exec", task)) {
-            // Trogdor and Jetty each stop the agent's HTTP server in a shutdown hook. The two
-            // race, and the process may then never exit.
-            agent.awaitOutput(
-                    "the task has ended",
-                    out -> out.contains("Running agent shutdown hook"),
-                    TIMEOUT);
+            // The agent does not always exit after its task: Trogdor and Jetty both stop its HTTP
+            // server in a shutdown hook.
+            agent.awaitOutput("the status of the task", TASK_STATUS.asPredicate(), TIMEOUT);
             assertThat(agent.out())
                     .contains("Task succeeded")
                     .containsPattern("\"totalConnections\" *: *[1-9]")
