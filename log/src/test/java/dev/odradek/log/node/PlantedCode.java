@@ -48,6 +48,7 @@ public final class PlantedCode {
         return true;
     }
 
+    /// Ignores `offset`. No snapshot has a negative offset, so all of them are after -1.
     public static void deleteAllSnapshots(ProducerStates producers, long offset)
             throws IOException {
         producers.deleteSnapshotsAfter(-1);

@@ -185,7 +185,7 @@ final class PlantedLogBugs {
                                             "rebuildProducersTo",
                                             "replayTo"))
                             .foundBy(PRODUCERS_MATCH, 49, BUILD),
-                    bug(30, "RECOVERY_DELETES_OLDER_SNAPSHOTS")
+                    bug(30, "RECOVERY_DELETES_ALL_SNAPSHOTS")
                             .describedAs(
                                     "like KAFKA-7190: a second recovery forgets the producers whose records were deleted")
                             .plantedBy(
