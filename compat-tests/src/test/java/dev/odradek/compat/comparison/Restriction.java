@@ -75,6 +75,16 @@ record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, St
                             Integer.MAX_VALUE,
                             "Kafka overflows when it converts it to nanoseconds, and closes every connection"),
                     between(
+                            "leader\\.imbalance\\.check\\.interval\\.seconds",
+                            1,
+                            Integer.MAX_VALUE,
+                            "Kafka's controller repeats the check without a pause if it overflows in nanoseconds"),
+                    between(
+                            "odradek\\.(coordinator|producer)\\.state\\.max\\.bytes",
+                            16 * MIB,
+                            Long.MAX_VALUE,
+                            "the groups and producers of ten seeds must fit, or Odradek rejects or delays new ones"),
+                    between(
                             "internal\\.segment\\.bytes",
                             100,
                             Long.MAX_VALUE,
