@@ -75,10 +75,11 @@ record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, St
                             Integer.MAX_VALUE,
                             "Kafka overflows when it converts it to nanoseconds, and closes every connection"),
                     between(
-                            "leader\\.imbalance\\.check\\.interval\\.seconds",
+                            "leader\\.imbalance\\.check\\.interval\\.seconds"
+                                    + "|(unclean\\.leader\\.election|metadata\\.max\\.idle)\\.interval\\.ms",
                             1,
                             Integer.MAX_VALUE,
-                            "Kafka's controller repeats the check without a pause if it overflows in nanoseconds"),
+                            "Kafka's controller repeats a periodic task without a pause if its interval overflows in nanoseconds"),
                     between(
                             "odradek\\.(coordinator|producer)\\.state\\.max\\.bytes",
                             16 * MIB,
