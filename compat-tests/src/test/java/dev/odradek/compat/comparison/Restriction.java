@@ -106,6 +106,11 @@ record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, St
                             500,
                             "a follower would keep a processor busy, or the seed waiting"),
                     between(
+                            "replica\\.fetch\\.wait\\.max\\.ms",
+                            250,
+                            Long.MAX_VALUE,
+                            "pipelined fetches would expire while the follower rolls a segment, and count as pauses"),
+                    between(
                             "group\\.initial\\.rebalance\\.delay\\.ms",
                             0,
                             100,
