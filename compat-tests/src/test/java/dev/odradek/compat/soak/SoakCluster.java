@@ -1,5 +1,6 @@
 package dev.odradek.compat.soak;
 
+import static dev.odradek.compat.traffic.ClusterAdmin.ALL_BROKERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
@@ -30,6 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.ElectionType;
@@ -51,6 +54,7 @@ public final class SoakCluster implements AutoCloseable {
     private static final Duration FLUSH_DELAY = Duration.ofMillis(20);
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int POLL_MS = 500;
+    private static final ConfigEntry NO_HOLDS = new ConfigEntry("odradek.slow.follower.ms", "0");
     private static final Pattern BUG =
             Pattern.compile(
                     "\\bbug\\b|OutOfMemoryError|AssertionError|BrokenInvariantException|NullPointerException");
@@ -185,9 +189,19 @@ public final class SoakCluster implements AutoCloseable {
     }
 
     /// Waits until all replicas are in sync, and elects the preferred leaders.
+    ///
+    /// A follower that is repeatedly slow is held out of the ISRs for up to five minutes. That
+    /// would delay the next faults, so holds are turned off during the wait.
     public void awaitHealed() {
+        alter(NO_HOLDS, AlterConfigOp.OpType.SET);
         await("complete ISRs", this::allInSync);
+        alter(NO_HOLDS, AlterConfigOp.OpType.DELETE);
         get(admin.electLeaders(ElectionType.PREFERRED, null).partitions());
+    }
+
+    private void alter(ConfigEntry entry, AlterConfigOp.OpType type) {
+        var change = new AlterConfigOp(entry, type);
+        get(admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, List.of(change))).all());
     }
 
     private boolean allInSync() {
