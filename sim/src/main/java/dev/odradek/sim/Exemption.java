@@ -452,7 +452,7 @@ public enum Exemption {
             "The false alarms of earlier controllers, in a run with metadata snapshots",
             "A snapshot has no history"),
 
-    // The schema registry
+    // Mirrors
     MIRROR_LOST_RECORDS(
             "MirrorMatchesSource, NoSilentGap, OneWriter, ProducerIdsApart, OffsetsBehindData, PlannedStopLosesNothing, StopNamesEveryDifference, StopEndsTransactions, MirrorBecomesStable, MirrorHaltsOnlyWithCause",
             "a mirror or its group offsets, once the target has lost committed records as permitted",
@@ -469,6 +469,12 @@ public enum Exemption {
             "NoSilentGap",
             "a source that has no batch where the last copied one was, after an unclean election, or after it was recreated without a topic ID and has reached its earlier leader epochs; such a topic also if nothing is copied yet",
             "A copier that has missed the change has nothing to compare, which the manual states"),
+    MIRRORED_MARKER_DAMAGED(
+            "MirrorBecomesStable",
+            "a leader that has a damaged transaction marker after its last stable offset",
+            "A recovery that skips the marker cannot know the outcome, so consumers wait for the repair, as damage.md states"),
+
+    // The schema registry
     SCHEMAS_LOST(
             "OneSchemaPerId, SerialHistory, ReadYourWrites, CompactionIsInvisible, ReferencesResolve",
             "the registry, once its topic has lost committed records as permitted",

@@ -74,12 +74,22 @@ public final class DamagedSegment {
 
     private boolean hasGapsUntilNextSegment() {
         long offset = batch.gapOffset();
-        var scanner =
-                new BatchScanner().over(Unpooled.wrappedBuffer(backup).skipBytes(batch.position()));
+        BatchScanner scanner = scanBackup();
         while (scanner.next() && scanner.batch().baseOffset() == offset) {
             offset = scanner.batch().nextOffset();
         }
         return nextSegmentBeginsAfter(offset);
+    }
+
+    /// Whether the damage begins in a transaction marker after the offset.
+    public boolean isInMarkerAfter(long offset) {
+        BatchScanner scanner = scanBackup();
+        return batch.baseOffset() > offset && scanner.next() && scanner.batch().isControl();
+    }
+
+    /// Scans the undamaged content, from the damaged batch on.
+    private BatchScanner scanBackup() {
+        return new BatchScanner().over(Unpooled.wrappedBuffer(backup).skipBytes(batch.position()));
     }
 
     private byte[] affectedIn(byte[] content) {

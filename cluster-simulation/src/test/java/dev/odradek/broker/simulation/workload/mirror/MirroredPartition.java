@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation.workload.mirror;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.simulation.cluster.SimCluster;
+import dev.odradek.broker.simulation.fault.LogDamage;
 import dev.odradek.broker.simulation.node.ClusterNode;
 import dev.odradek.broker.simulation.node.ReplicaFiles;
 import dev.odradek.broker.simulation.workload.mirror.SourceBatch.Entry;
@@ -140,12 +141,19 @@ public final class MirroredPartition {
                 lastStableOffset >= copiedEnd
                         || !isCurrent
                         || !openTransactions.values().stream().allMatch(isDeleted)
-                        || hasLost(),
+                        || hasLost()
+                        || Exemption.MIRRORED_MARKER_DAMAGED.appliesIf(hasDamagedMarker(node)),
                 BECOMES_STABLE,
                 "%s on %s is stable only up to offset %d, although no later record is undecided",
                 log,
                 node,
                 lastStableOffset);
+    }
+
+    private boolean hasDamagedMarker(ClusterNode node) {
+        return LogDamage.of(cluster).segments().stream()
+                .filter(each -> each.node.equals(node) && each.partition.equals(name))
+                .anyMatch(each -> each.isInMarkerAfter(lastStableOffset));
     }
 
     /// Checks that a recreated topic deletes no records that were copied from its predecessor.
