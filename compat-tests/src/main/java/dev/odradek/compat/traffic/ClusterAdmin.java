@@ -16,7 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -87,12 +86,7 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     public void set(ConfigResource resource, Map<String, String> values) {
-        List<AlterConfigOp> operations =
-                values.entrySet().stream()
-                        .map(each -> new ConfigEntry(each.getKey(), each.getValue()))
-                        .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
-                        .toList();
-        get(admin.incrementalAlterConfigs(Map.of(resource, operations)).all());
+        get(ConfigChanges.set(admin, resource, values));
     }
 
     /// Whether the resource is described with all of these values.

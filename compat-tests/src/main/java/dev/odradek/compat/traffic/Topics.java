@@ -16,8 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -95,8 +93,7 @@ public record Topics(String bootstrap) {
     }
 
     private void set(ConfigResource resource, String name, String value) {
-        var operation = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
-        execute(admin -> admin.incrementalAlterConfigs(Map.of(resource, List.of(operation))).all());
+        execute(admin -> ConfigChanges.set(admin, resource, Map.of(name, value)));
     }
 
     /// Waits until all replicas of the topic are in sync.

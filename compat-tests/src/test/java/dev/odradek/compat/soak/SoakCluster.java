@@ -14,6 +14,7 @@ import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.harness.Vitals;
+import dev.odradek.compat.traffic.ConfigChanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,8 +32,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.ElectionType;
@@ -54,7 +53,7 @@ public final class SoakCluster implements AutoCloseable {
     private static final Duration FLUSH_DELAY = Duration.ofMillis(20);
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int POLL_MS = 500;
-    private static final ConfigEntry NO_HOLDS = new ConfigEntry("odradek.slow.follower.ms", "0");
+    private static final String SLOW_FOLLOWER_MS = "odradek.slow.follower.ms";
     private static final Pattern BUG =
             Pattern.compile(
                     "\\bbug\\b|OutOfMemoryError|AssertionError|BrokenInvariantException|NullPointerException");
@@ -193,15 +192,10 @@ public final class SoakCluster implements AutoCloseable {
     /// A follower that is repeatedly slow is held out of the ISRs for up to five minutes. That
     /// would delay the next faults, so holds are turned off during the wait.
     public void awaitHealed() {
-        alter(NO_HOLDS, AlterConfigOp.OpType.SET);
+        get(ConfigChanges.set(admin, ALL_BROKERS, Map.of(SLOW_FOLLOWER_MS, "0")));
         await("complete ISRs", this::allInSync);
-        alter(NO_HOLDS, AlterConfigOp.OpType.DELETE);
+        get(ConfigChanges.delete(admin, ALL_BROKERS, SLOW_FOLLOWER_MS));
         get(admin.electLeaders(ElectionType.PREFERRED, null).partitions());
-    }
-
-    private void alter(ConfigEntry entry, AlterConfigOp.OpType type) {
-        var change = new AlterConfigOp(entry, type);
-        get(admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, List.of(change))).all());
     }
 
     private boolean allInSync() {
