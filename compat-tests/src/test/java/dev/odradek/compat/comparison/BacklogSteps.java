@@ -22,6 +22,10 @@ final class BacklogSteps {
     /// A fetch can also expire in a queue while the machine stalls, but not again and again.
     private static final int PAUSES_MAX = 4;
 
+    /// Pipelined fetches with a shorter wait can expire each time the follower rolls a segment. The
+    /// leader's meters cannot tell that from a pause.
+    private static final int ROLL_WAIT_MS_MIN = 250;
+
     private final Clusters clusters;
     private final Comparison comparison;
     private final Dice dice;
@@ -52,7 +56,9 @@ final class BacklogSteps {
         int batchBytes = Math.clamp(responseBytes / dice.number(1, 3, 4), 1_000, 400_000);
         long backlogBytes =
                 Math.min(RESPONSES * Math.max(responseBytes, batchBytes), BACKLOG_BYTES_MAX);
-        fill(batchBytes, (int) (backlogBytes / batchBytes), dice.oneIn(2));
+        boolean rolls =
+                dice.oneIn(2) && broker.number("replica.fetch.wait.max.ms") >= ROLL_WAIT_MS_MIN;
+        fill(batchBytes, (int) (backlogBytes / batchBytes), rolls);
 
         Map<String, ?> target = Map.of("replicas", List.of(Side.LEADER, Side.FOLLOWER));
         Request reassign =

@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// restriction names is drawn from all that the table allows.
 ///
 /// @param allowed returns the allowed range of a setting, or null to exclude it
-record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, String reason) {
+/// @param specialValues values outside that range that are allowed too, such as -1 for no limit
+record Restriction(
+        Pattern names,
+        Function<Setting, @Nullable Range> allowed,
+        List<Long> specialValues,
+        String reason) {
     private static final long MIB = 1 << 20;
     private static final long MINUTE_MS = 60_000;
 
@@ -80,10 +85,11 @@ record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, St
                             1,
                             Integer.MAX_VALUE,
                             "Kafka's controller repeats a periodic task without a pause if its interval overflows in nanoseconds"),
-                    between(
-                            "odradek\\.(coordinator|producer)\\.state\\.max\\.bytes",
-                            16 * MIB,
-                            Long.MAX_VALUE,
+                    new Restriction(
+                            Pattern.compile(
+                                    "odradek\\.(coordinator|producer)\\.state\\.max\\.bytes"),
+                            _ -> new Range(16 * MIB, Long.MAX_VALUE),
+                            List.of(-1L, 0L),
                             "the groups and producers of ten seeds must fit, or Odradek rejects or delays new ones"),
                     between(
                             "internal\\.segment\\.bytes",
@@ -105,11 +111,6 @@ record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, St
                             50,
                             500,
                             "a follower would keep a processor busy, or the seed waiting"),
-                    between(
-                            "replica\\.fetch\\.wait\\.max\\.ms",
-                            250,
-                            Long.MAX_VALUE,
-                            "pipelined fetches would expire while the follower rolls a segment, and count as pauses"),
                     between(
                             "group\\.initial\\.rebalance\\.delay\\.ms",
                             0,
@@ -166,6 +167,10 @@ record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, St
                             Long.MAX_VALUE,
                             "the test and the nodes must connect"));
 
+    Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, String reason) {
+        this(names, allowed, List.of(), reason);
+    }
+
     /// Whether any value may be drawn for the setting.
     static boolean allows(Setting setting) {
         return ALL.stream()
@@ -186,6 +191,13 @@ record Restriction(Pattern names, Function<Setting, @Nullable Range> allowed, St
             }
         }
         return narrowed;
+    }
+
+    static List<Long> specialValuesOf(Setting setting) {
+        return ALL.stream()
+                .filter(each -> each.appliesTo(setting))
+                .flatMap(each -> each.specialValues.stream())
+                .toList();
     }
 
     boolean appliesTo(Setting setting) {

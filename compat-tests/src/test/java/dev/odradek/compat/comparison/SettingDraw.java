@@ -98,6 +98,10 @@ record SettingDraw(Predicate<String> isKnown) {
 
     private static long integer(
             Dice dice, Setting setting, Range range, Map<String, String> drawn) {
+        List<Long> special = Restriction.specialValuesOf(setting);
+        if (!special.isEmpty() && dice.oneIn(4)) {
+            return dice.pick(special);
+        }
         long usual = setting.defaultNumber();
         LongStream candidates =
                 switch (dice.below(8)) {
