@@ -27,6 +27,9 @@ class UnreadResponsesHeapTest {
     private static final int CLIENTS = 30;
     private static final int PIPELINED = 90;
 
+    /// One user may take an eighth of the heap for requests, and a quarter for responses.
+    private static final long USER_SHARES_BYTES = (HEAP_MB << 20) / 8 * 3;
+
     @TempDir private Path root = Path.of("");
 
     private interface Scenario {
@@ -112,6 +115,7 @@ class UnreadResponsesHeapTest {
             population.grow(Dimension.PARTITIONS, partitions);
             node.fillHalf(population, HEAP_MB);
             IntFunction<List<Call<?>>> requests = scenario.prepare(site, population);
+            long idleBytes = node.liveBytes();
             try (var producer = new SteadyProducer(site)) {
                 for (int i = 0; i < CLIENTS; i++) {
                     clients.add(Wire.withoutReading(site.port()));
@@ -126,7 +130,7 @@ class UnreadResponsesHeapTest {
                 RunningCluster.await(
                         "the producer goes on", () -> producer.acknowledged() > before);
             }
-            assertThat(node.liveBytes()).isLessThan((HEAP_MB << 20) / 8 * 7);
+            assertThat(node.liveBytes() - idleBytes).isLessThan(USER_SHARES_BYTES);
         } finally {
             for (Wire client : clients) {
                 client.close();
