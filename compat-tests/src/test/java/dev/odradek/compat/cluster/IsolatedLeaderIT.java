@@ -12,6 +12,7 @@ import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.link.Links;
 import dev.odradek.compat.traffic.ClusterAdmin;
+import dev.odradek.compat.traffic.Topics;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -110,9 +111,11 @@ class IsolatedLeaderIT {
             }
             links.heal();
             Await.until("readiness", () -> get(leader, "/health/ready").statusCode() == 200);
+            new Topics(cluster.bootstrap()).awaitInSync(TOPIC, REQUEST_TIMEOUT);
+            // The reason varies: a fetch that the cut link has held may arrive before a controller.
             assertThat(leader.node().process().out())
                     .contains("It may have been replaced")
-                    .contains("because it reaches a controller again");
+                    .contains("has stopped closing client connections");
         }
     }
 
