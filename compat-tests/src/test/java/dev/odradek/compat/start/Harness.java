@@ -56,6 +56,10 @@ enum Harness {
     private static final String CLUSTER = "4L6g3nShT-eMCtK--X86sw";
     private static final int PORT = 9093;
 
+    /// Copied after the script. The modules wait for the script itself, which a shell cannot
+    /// execute while Docker is still writing it.
+    private static final String COPIED = "/tmp/script-copied";
+
     private final String script;
     private final String shell;
     private final String ready;
@@ -76,8 +80,8 @@ enum Harness {
                 .withCreateContainerCmdModifier(command -> command.withEntrypoint("sh"))
                 .withCommand(
                         "-c",
-                        "while [ ! -f %1$s ]; do sleep 0.1; done; %2$s%1$s"
-                                .formatted(script, shell))
+                        "while [ ! -f %s ]; do sleep 0.1; done; %s%s"
+                                .formatted(COPIED, shell, script))
                 .waitingFor(Wait.forLogMessage(ready, 1));
     }
 
@@ -130,6 +134,7 @@ enum Harness {
                                     Objects.requireNonNull(started.getConfig().getHostName())));
             lines.addAll(commands());
             copyFileToContainer(Transferable.of(String.join("\n", lines) + "\n", 0777), script);
+            copyFileToContainer(Transferable.of(""), COPIED);
         }
     }
 }
