@@ -201,7 +201,7 @@ final class PlantedQuorumBugs {
                                             "raft.store.MetadataStore",
                                             "open",
                                             "maybeTruncateToLatestSnapshot"))
-                            .foundBy(CatchUpCheck.CAUGHT_UP_IS_CURRENT, 113, LONG),
+                            .foundBy(QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK, 113, LONG),
                     bug(11, "DOWNLOADED_SNAPSHOT_TAKEN_FOR_CURRENT")
                             .describedAs(
                                     "a starting broker acts on a snapshot, without the records after it")
