@@ -343,9 +343,16 @@ public final class Controller implements QuorumListener {
         }
     }
 
+    /// Hands an event of the quorum to the controller's queue, unless that is closed. The quorum
+    /// outlives the controller if a stalled directory has kept a shutdown from closing it, and
+    /// would report an exception as a failure of that directory.
+    private void onQuorumEvent(Runnable task) {
+        boolean _ = queue.tryExecute(task);
+    }
+
     @Override
     public void onCommitted(CommittedBatch batch) {
-        queue.execute(() -> {
+        onQuorumEvent(() -> {
             if (replayFailed) {
                 return;
             }
@@ -405,7 +412,7 @@ public final class Controller implements QuorumListener {
     @Override
     public void onSnapshot(SnapshotContents snapshot) {
         var state = ClusterHistory.State.of(snapshot);
-        queue.execute(() -> {
+        onQuorumEvent(() -> {
             deactivate();
             history.replace(state);
             committed = state.image();
@@ -416,7 +423,7 @@ public final class Controller implements QuorumListener {
 
     @Override
     public void onLeaderChange(LeaderAndEpoch leader) {
-        queue.execute(() -> {
+        onQuorumEvent(() -> {
             deactivate();
             knowsLeader |= leader.isKnown();
             leaderId = leader.leaderId();

@@ -10,6 +10,7 @@ import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.raft.driver.CommittedBatch;
+import dev.odradek.raft.driver.SnapshotContents;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
@@ -26,12 +27,22 @@ import dev.odradek.wire.metadata.ConfigRecord;
 import dev.odradek.wire.metadata.EndTransactionRecord;
 import dev.odradek.wire.metadata.NoOpRecord;
 import dev.odradek.wire.metadata.ZkMigrationStateRecord;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ControllerTest {
+    private record EmptySnapshot(OffsetAndEpoch id, long lastContainedLogTimestampMs)
+            implements SnapshotContents {
+        @Override
+        public Iterator<CommittedBatch> iterator() {
+            return Collections.emptyIterator();
+        }
+    }
+
     private static short code(ErrorCode code) {
         return code.code();
     }
@@ -394,6 +405,19 @@ class ControllerTest {
                                 .maxVersionLevel((short) level)
                                 .upgradeType((byte) type));
         return cluster.call(Apis.UPDATE_FEATURES, request).errorCode();
+    }
+
+    @Test
+    void ignoresAQuorumThatOutlivesIt() {
+        var cluster = TestCluster.fresh();
+        var before = cluster.controller.committedImage();
+        cluster.queue.close();
+
+        cluster.loseLeadership(2);
+        cluster.replay(2, List.of(VersionedRecord.of(new NoOpRecord(), 0)));
+        cluster.controller.onSnapshot(new EmptySnapshot(new OffsetAndEpoch(100, 2), 0));
+
+        assertThat(cluster.controller.committedImage()).isSameAs(before);
     }
 
     @Test
