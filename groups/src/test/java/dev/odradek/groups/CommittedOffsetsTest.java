@@ -226,6 +226,17 @@ class CommittedOffsetsTest {
     }
 
     @Test
+    void commitTimesOutAfterTheClockWasSetBack() {
+        scenario.setAutoCommit(false);
+        var pending = scenario.commit(commitRequest("", -1, 1, ""), 9);
+        scenario.setClockBack(600_000);
+
+        scenario.advance(2 * 5_000);
+
+        assertThat(pending.failure()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    @Test
     void revertsCommitWhenAppendFails() {
         commit("", -1, 5);
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);

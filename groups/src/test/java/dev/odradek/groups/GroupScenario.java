@@ -142,6 +142,7 @@ public final class GroupScenario {
     private final List<CoordinatorRecord> log = new ArrayList<>();
     // Transaction markers take offsets, but are not in `log`.
     private int markerCount;
+    private long setBackMs;
     private final OperationTable<GroupCoordinatorShard> operations;
     private final ShareAssignor shareAssignor;
     private final ShardCore<GroupCoordinatorShard> shard;
@@ -328,7 +329,12 @@ public final class GroupScenario {
     }
 
     public long nowMs() {
-        return START_MS + timers.nowMs();
+        return START_MS + timers.nowMs() - setBackMs;
+    }
+
+    /// Changes the wall clock, but not the timers.
+    public void setClockBack(long ms) {
+        setBackMs += ms;
     }
 
     /// Sets whether appended records are committed immediately.

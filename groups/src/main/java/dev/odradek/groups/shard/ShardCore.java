@@ -43,7 +43,11 @@ public final class ShardCore<S extends CoordinatorShard> {
             long untilOffset,
             long deadlineMs,
             List<CoordinatorResult.Response<?>> responses,
-            List<CommitCallback> callbacks) {}
+            List<CommitCallback> callbacks) {
+        InFlight dueBy(long latestMs) {
+            return new InFlight(untilOffset, Math.min(deadlineMs, latestMs), responses, callbacks);
+        }
+    }
 
     /// The limits of a shard.
     ///
@@ -405,6 +409,10 @@ public final class ShardCore<S extends CoordinatorShard> {
     }
 
     private void failOverdue(long nowMs) {
+        // If the wall clock was set back, the deadlines must not wait for it to catch up.
+        for (int left = inFlight.size(); left > 0; left--) {
+            inFlight.addLast(inFlight.removeFirst().dueBy(nowMs + limits.commitTimeoutMs()));
+        }
         long nextDeadlineMs = Long.MAX_VALUE;
         for (InFlight waiting : inFlight) {
             if (waiting.deadlineMs() <= nowMs) {

@@ -40,7 +40,8 @@ record StatePartitions(
     ///
     /// @param retryMs the time after which an outstanding request is retried
     Map<Uuid, Topic> missing(Set<String> names, TopicsView view, long nowMs, long retryMs) {
-        boolean isWaiting = nowMs - atMs < retryMs;
+        // If the wall clock was set back, retry now instead of waiting for it to catch up.
+        boolean isWaiting = nowMs >= atMs && nowMs - atMs < retryMs;
         var missing = new HashMap<Uuid, Topic>();
         for (String name : names) {
             Uuid id = view.idOf(name);

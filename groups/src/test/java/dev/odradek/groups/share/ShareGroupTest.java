@@ -167,6 +167,17 @@ class ShareGroupTest {
     }
 
     @Test
+    void retriesPendingInitializationAfterTheClockWasSetBack() {
+        int epoch = join("a").memberEpoch();
+        scenario.setClockBack(600_000);
+
+        heartbeat(scenario, request("a", epoch, null));
+        heartbeat(scenario, request("a", epoch, null));
+
+        assertThat(scenario.shareStates().pendingRequests()).hasSize(2);
+    }
+
+    @Test
     void newCoordinatorRetriesInitializationImmediately() {
         int epoch = join("a").memberEpoch();
 
