@@ -10,14 +10,18 @@ import dev.odradek.wire.message.DescribeConfigsResponse;
 import dev.odradek.wire.message.MetadataResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,21 +29,19 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/// Collects what a bug report needs into a ZIP archive. It reads no records, no properties file and
-/// no metadata log, and brokers send no sensitive config.
+/// Collects what a bug report needs into a ZIP archive. It reads no records, no properties file, no
+/// metadata log and no environment. Text enters it only through [PublicSettings], [PublicText] and
+/// [LogExcerpt].
 record BugReport(ClusterSurvey survey, HealthReport health, Path logs) {
     private static final List<String> LOG_FILES =
             List.of("server.log", "controller.log", "state-change.log", "log-cleaner.log");
     private static final int LOG_BYTES_MAX = 8 << 20;
 
-    /// The user and password in a URL, which a setting that is not sensitive may have.
-    private static final Pattern URL_CREDENTIALS = Pattern.compile("(?<=://)[^/@\\s]{1,1000}@");
-
     /// @param file must not exist
     /// @return the names of the entries
     List<String> writeTo(Path file) throws IOException {
         var entries = new LinkedHashMap<String, String>();
-        entries.put("health.json", health.json().toText());
+        entries.put("health.json", health.json(PublicText::of).toText());
         entries.put("machine.txt", machine());
         try {
             MetadataResponse metadata = survey.metadata(true);
@@ -48,25 +50,31 @@ record BugReport(ClusterSurvey survey, HealthReport health, Path logs) {
                     .forEach((id, address) ->
                             entries.put("broker-" + id + ".txt", configs(id, address)));
         } catch (IOException e) {
-            entries.put("partitions.txt", String.valueOf(e.getMessage()));
+            entries.put("partitions.txt", PublicText.of(String.valueOf(e.getMessage())));
         }
         for (String name : LOG_FILES) {
             for (Path log : newestTwo(name)) {
                 entries.put("logs/" + log.getFileName(), tail(log));
             }
         }
-        try (var zip =
-                new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
+        try (var zip = new ZipOutputStream(createPrivate(file))) {
             for (var entry : entries.entrySet()) {
                 zip.putNextEntry(new ZipEntry(entry.getKey()));
-                zip.write(
-                        URL_CREDENTIALS
-                                .matcher(entry.getValue())
-                                .replaceAll("[hidden]@")
-                                .getBytes(StandardCharsets.UTF_8));
+                zip.write(entry.getValue().getBytes(StandardCharsets.UTF_8));
             }
         }
         return List.copyOf(entries.keySet());
+    }
+
+    /// The mode is set by the creation itself, so no other user can open the file meanwhile. An
+    /// existing file or link is rejected, because it would keep its own mode.
+    private static OutputStream createPrivate(Path file) throws IOException {
+        return Channels.newOutputStream(
+                Files.newByteChannel(
+                        file,
+                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------"))));
     }
 
     private static String machine() {
@@ -108,7 +116,7 @@ record BugReport(ClusterSurvey survey, HealthReport health, Path logs) {
                                 new DescribeConfigsRequest().resources(List.of(resource)))
                         .join();
         if (!(result.response() instanceof DescribeConfigsResponse response)) {
-            return result.failure();
+            return PublicText.of(result.failure());
         }
         var lines = new TreeSet<String>();
         for (var described : response.results()) {
@@ -117,11 +125,10 @@ record BugReport(ClusterSurvey survey, HealthReport health, Path logs) {
             }
             described.configs().stream()
                     .filter(each -> each.configSource() != ConfigSource.DEFAULT.code())
-                    .forEach(each ->
-                            lines.add(
-                                    each.name()
-                                            + "="
-                                            + (each.isSensitive() ? "[hidden]" : each.value())));
+                    .map(each ->
+                            PublicSettings.line(
+                                    each.name(), each.isSensitive() ? null : each.value()))
+                    .forEach(lines::add);
         }
         return String.join("\n", lines) + "\n";
     }
@@ -145,7 +152,7 @@ record BugReport(ClusterSurvey survey, HealthReport health, Path logs) {
     private static String tail(Path log) {
         try (InputStream in = Files.newInputStream(log)) {
             in.skipNBytes(Math.max(0, Files.size(log) - LOG_BYTES_MAX));
-            return new String(in.readNBytes(LOG_BYTES_MAX), StandardCharsets.UTF_8);
+            return LogExcerpt.of(new String(in.readNBytes(LOG_BYTES_MAX), StandardCharsets.UTF_8));
         } catch (IOException e) {
             return "Failed to read the file: " + e;
         }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// The problems of a cluster by kind, as text or JSON.
@@ -150,18 +151,19 @@ final class HealthReport {
                 : problem.detail() + " (from " + reporters + ")";
     }
 
-    JsonObject json() {
+    /// @param filter applied to each text that may quote an error
+    JsonObject json(UnaryOperator<String> filter) {
         var brokers = new JsonObject();
         versions.forEach((id, version) -> brokers.put(id.toString(), version.strip()));
         return new JsonObject()
                 .with("clusterId", clusterId)
                 .with("status", status().name())
                 .with("brokers", brokers)
-                .with("problems", kinds().stream().map(this::json).toList())
-                .with("unchecked", unchecked);
+                .with("problems", kinds().stream().map(kind -> json(kind, filter)).toList())
+                .with("unchecked", unchecked.stream().map(filter).toList());
     }
 
-    private JsonObject json(Kind kind) {
+    private JsonObject json(Kind kind, UnaryOperator<String> filter) {
         return new JsonObject()
                 .with("kind", kind.name())
                 .with("severity", kind.severity().name())
@@ -171,6 +173,7 @@ final class HealthReport {
                         "details",
                         of(kind).entrySet().stream()
                                 .map(each -> place(each.getKey(), each.getValue()))
+                                .map(filter)
                                 .toList());
     }
 }

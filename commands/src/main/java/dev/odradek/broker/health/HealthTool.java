@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import net.sourceforge.argparse4j.ArgumentParsers;
 import net.sourceforge.argparse4j.impl.Arguments;
 import net.sourceforge.argparse4j.inf.ArgumentParser;
@@ -115,7 +116,10 @@ public final class HealthTool {
                     new ClusterSurvey(
                             new BrokerCalls(network.channels(settings), TIMEOUT_MS), bootstrap);
             HealthReport health = survey.run();
-            out.println(options.getBoolean("json") ? health.json().toText() : health.text());
+            out.println(
+                    options.getBoolean("json")
+                            ? health.json(UnaryOperator.identity()).toText()
+                            : health.text());
             if (options.getString("archive") instanceof String archive) {
                 Path logs = logs(options);
                 List<String> entries =

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,12 +45,18 @@ class HealthToolTest {
     void archiveHasConfigsAndLogsButNoSecret() throws Exception {
         Path logs = Files.createDirectory(directory.resolve("logs"));
         Files.writeString(
-                logs.resolve("server.log"), "fetching https://user:top-secret@registry/x");
+                logs.resolve("server.log"),
+                "[2027-01-09 10:00:00,000] INFO Fetching https://user:top-secret@registry/x or https://user:top-secret/1@registry (dev.odradek.A)");
         Files.writeString(logs.resolve("kafka-request.log"), "top-secret");
         Path archive = directory.resolve("report.zip");
         try (var node =
                 new RunningNode(directory)
                         .with("ssl.keystore.password", "top-secret")
+                        .with(
+                                "sasl.oauthbearer.token.endpoint.url",
+                                "https://idp/token?client_secret=top-secret")
+                        .with("sasl.kerberos.kinit.cmd", "/bin/login top-secret")
+                        .with("plugin.setting", "top-secret")
                         .format()
                         .start()) {
             int port = node.port("PLAINTEXT");
@@ -61,6 +68,8 @@ class HealthToolTest {
             assertThat(printed()).contains("must be a new file");
         }
 
+        assertThat(Files.getPosixFilePermissions(archive))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         var text = new StringBuilder();
         try (var zip = new ZipFile(archive.toFile())) {
             for (ZipEntry entry : zip.stream().toList()) {
@@ -71,7 +80,11 @@ class HealthToolTest {
         }
         assertThat(text)
                 .contains(
-                        "node.id=1", "ssl.keystore.password=[hidden]", "https://[hidden]@registry")
+                        "node.id=1",
+                        "listeners=PLAINTEXT://",
+                        "endpoint.url=https://idp/",
+                        "ssl.keystore.password=[hidden]",
+                        "https://[hidden]@registry")
                 .doesNotContain("top-secret");
     }
 

@@ -3,6 +3,7 @@ package dev.odradek.broker.config;
 import dev.odradek.broker.config.setting.Password;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.UrlText;
 import dev.odradek.broker.config.table.Settings;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ public final class LoggableValue {
     private LoggableValue() {}
 
     /// @param resourceType Kafka's ID of the config resource type
-    /// @return `[hidden]` for a password or an unknown setting
+    /// @return `[hidden]` for a password or an unknown setting, and the [UrlText] of a URL
     public static @Nullable String of(int resourceType, String name, @Nullable String value) {
         return switch (resourceType) {
             case BROKER_LOGGER, CLIENT_METRICS -> value;
@@ -34,6 +35,9 @@ public final class LoggableValue {
     }
 
     private static @Nullable String shown(@Nullable Setting<?> setting, @Nullable String value) {
-        return setting == null || setting.isSensitive() ? Password.HIDDEN : value;
+        if (setting == null || setting.isSensitive()) {
+            return Password.HIDDEN;
+        }
+        return value == null ? null : UrlText.ofSetting(setting.name(), value);
     }
 }

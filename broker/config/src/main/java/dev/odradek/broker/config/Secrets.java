@@ -3,6 +3,7 @@ package dev.odradek.broker.config;
 import dev.odradek.broker.config.setting.Password;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.UrlText;
 import dev.odradek.broker.config.table.Settings;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Removes secrets from messages. The node's own messages quote no passwords, but those of
-/// plug-ins, libraries and the JVM may, and any message may quote a value from a config provider.
+/// plug-ins, libraries and the JVM may, and any message may quote a URL, or a value from a config
+/// provider.
 public final class Secrets {
     /// Matches the names of plug-in settings, system properties and JAAS options that hold secrets.
     private static final Pattern SECRET_NAME =
@@ -45,7 +47,8 @@ public final class Secrets {
         });
     }
 
-    private static boolean isSecret(String name) {
+    /// Whether a name is that of a password setting, or suggests a secret.
+    public static boolean isSecret(String name) {
         Setting<?> setting = Settings.find(Scope.BROKER, BrokerSynonyms.baseName(name));
         return setting == null ? SECRET_NAME.matcher(name).matches() : setting.isSensitive();
     }
@@ -99,7 +102,7 @@ public final class Secrets {
                 hidden = hidden.replaceAll(word, Matcher.quoteReplacement(each.getValue()));
             }
         }
-        return hidden;
+        return UrlText.shownIn(hidden);
     }
 
     private static String onOneLine(String text) {

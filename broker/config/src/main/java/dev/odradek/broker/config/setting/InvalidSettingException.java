@@ -1,7 +1,7 @@
 package dev.odradek.broker.config.setting;
 
 /// Signals an invalid configuration. The message is a single line for the operator that names the
-/// setting, its value and the valid values.
+/// setting, its value and the valid values. URLs in it are reduced to their [UrlText].
 public final class InvalidSettingException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -13,7 +13,7 @@ public final class InvalidSettingException extends RuntimeException {
     }
 
     private InvalidSettingException(String message, boolean mayPass) {
-        super(message, null, false, false);
+        super(UrlText.shownIn(message), null, false, false);
         this.mayPass = mayPass;
     }
 
@@ -32,8 +32,11 @@ public final class InvalidSettingException extends RuntimeException {
     ///
     /// @param problem the valid values, or the reason for the error
     public static InvalidSettingException of(String setting, String value, String problem) {
+        String message =
+                "Invalid value " + value + " for configuration " + setting + ": " + problem;
+        // A malformed URL could not be found in the finished message.
         return new InvalidSettingException(
-                "Invalid value " + value + " for configuration " + setting + ": " + problem);
+                message.replace(value, UrlText.ofSetting(setting, value)));
     }
 
     /// Returns the message, which is never null.

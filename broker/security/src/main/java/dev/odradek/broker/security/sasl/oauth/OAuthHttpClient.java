@@ -1,6 +1,7 @@
 package dev.odradek.broker.security.sasl.oauth;
 
 import dev.odradek.base.json.Json;
+import dev.odradek.broker.config.setting.UrlText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -38,20 +39,20 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
         Request redirected(int status, @Nullable String location) throws IOException {
             URI target = resolve(location);
             if (!url.getScheme().equalsIgnoreCase(target.getScheme()) || target.getHost() == null) {
-                throw new IOException(
-                        url
-                                + " redirects to "
-                                + target
+                throw failure(
+                        url,
+                        "redirects to "
+                                + UrlText.shown(target)
                                 + ", which is not a URL of the same scheme");
             }
             var kept = new HashMap<>(headers);
             if (!target.getHost().equalsIgnoreCase(url.getHost())
                     || target.getPort() != url.getPort()) {
                 if (form != null && REPEATING.contains(status)) {
-                    throw new IOException(
-                            url
-                                    + " redirects to "
-                                    + target
+                    throw failure(
+                            url,
+                            "redirects to "
+                                    + UrlText.shown(target)
                                     + ", and credentials are not sent to another host or port: configure that URL instead");
                 }
                 kept.remove("Authorization");
@@ -61,12 +62,12 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
 
         private URI resolve(@Nullable String location) throws IOException {
             if (location == null) {
-                throw new IOException(url + " redirects without a Location header");
+                throw failure(url, "redirects without a Location header");
             }
             try {
                 return url.resolve(location);
-            } catch (IllegalArgumentException e) {
-                throw new IOException(url + " redirects to an invalid URL", e);
+            } catch (IllegalArgumentException _) {
+                throw failure(url, "redirects to an invalid URL");
             }
         }
     }
@@ -94,7 +95,7 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
                 connection.disconnect();
             }
         }
-        throw new IOException(first.url() + " redirects more than " + MAX_REDIRECTS + " times");
+        throw failure(first.url(), "redirects more than " + MAX_REDIRECTS + " times");
     }
 
     /// @return the status of the response
@@ -120,16 +121,19 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
     private static String body(URI url, int status, HttpURLConnection connection)
             throws IOException {
         if (status != HttpURLConnection.HTTP_OK && status != HttpURLConnection.HTTP_CREATED) {
-            throw new IOException(url + " responded with status " + status + error(connection));
+            throw failure(url, "responded with status " + status + error(connection));
         }
         try (InputStream in = connection.getInputStream()) {
             byte[] body = in.readNBytes(MAX_BODY_BYTES + 1);
             if (body.length > MAX_BODY_BYTES) {
-                throw new IOException(
-                        url + " responded with more than " + MAX_BODY_BYTES + " bytes");
+                throw failure(url, "responded with more than " + MAX_BODY_BYTES + " bytes");
             }
             return new String(body, StandardCharsets.UTF_8);
         }
+    }
+
+    private static IOException failure(URI url, String problem) {
+        return new IOException(UrlText.shown(url) + " " + problem);
     }
 
     /// The description in an error response, or an empty string. Source: RFC 6749 section 5.2.

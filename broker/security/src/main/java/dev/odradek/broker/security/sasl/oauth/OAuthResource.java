@@ -3,8 +3,10 @@ package dev.odradek.broker.security.sasl.oauth;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.config.file.LocalPath;
 import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.UrlText;
 import dev.odradek.broker.security.SmallFile;
 import java.io.IOException;
+import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +41,16 @@ record OAuthResource(URI url, Disk disk, OAuthHttpClient http) {
                 throw InvalidSettingException.of(
                         setting, text, "must start with https:, http: or file:");
             }
+            if (!url.getScheme().equalsIgnoreCase("file")) {
+                var _ = url.toURL();
+            }
             return url;
+        } catch (MalformedURLException _) {
+            // Its message quotes the invalid port, which may be the beginning of a password.
+            throw InvalidSettingException.of(
+                    setting,
+                    text,
+                    "must have a valid host and port; percent-encode any user name and password");
         } catch (URISyntaxException e) {
             throw InvalidSettingException.of(setting, text, "must be a URL: " + e.getReason());
         }
@@ -55,7 +66,8 @@ record OAuthResource(URI url, Disk disk, OAuthHttpClient http) {
         }
         String path = url.isOpaque() ? url.getSchemeSpecificPart() : url.getPath();
         return new String(
-                SmallFile.read(disk, LocalPath.of(path, "the URL " + url)), StandardCharsets.UTF_8);
+                SmallFile.read(disk, LocalPath.of(path, "the URL " + this)),
+                StandardCharsets.UTF_8);
     }
 
     /// @param form the URL-encoded request body
@@ -65,6 +77,6 @@ record OAuthResource(URI url, Disk disk, OAuthHttpClient http) {
 
     @Override
     public String toString() {
-        return url.toString();
+        return UrlText.shown(url);
     }
 }

@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -97,6 +98,25 @@ class OAuthHttpClientTest {
         server.createContext("/", OAuthHttpClientTest::respond);
         server.start();
         return server.getAddress().getPort();
+    }
+
+    @Test
+    void errorsOmitTheSecretsOfAUrl() throws IOException {
+        String server = http();
+        URI url = URI.create(server.replace("//", "//user:hush@") + "/401?client_secret=hush");
+        var resource =
+                new OAuthResource(url, new RealDisk(), new OAuthHttpClient(10_000, 10_000, null));
+
+        assertThat(resource.toString()).doesNotContain("hush");
+        assertThatThrownBy(resource::get)
+                .hasMessageContaining("status 401")
+                .hasMessageNotContaining("hush");
+
+        String malformed = "https://user:hush/1@127.0.0.1";
+        System.setProperty(SaslNode.ALLOWED_URLS, malformed);
+        assertThatThrownBy(() -> OAuthResource.allowedUrl("a.url", malformed))
+                .hasMessageContaining("percent-encode")
+                .hasMessageNotContaining("hush");
     }
 
     private String http() throws IOException {
