@@ -2,6 +2,7 @@ package dev.odradek.broker.recover;
 
 import dev.odradek.broker.recover.Recovery.Outcome;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.ClusterView.BrokerTransition;
 import dev.odradek.controller.decision.Handovers;
 import dev.odradek.controller.decision.LeaderChoice;
 import dev.odradek.controller.decision.LeaderFitness;
@@ -30,10 +31,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The metadata records that remove lost brokers, and give their partitions to the others.
 ///
-/// The brokers are unregistered, because an election would wait for the logs of fenced ones.
+/// Lost brokers are unregistered, because an election would wait for the logs of fenced ones. An
+/// *absent* broker is down, but may still have its logs. It is only fenced, so that the partitions
+/// that need its replica wait for it.
 final class BrokerRemoval {
     /// More producer IDs than the lost controllers can have issued without the survivor's
     /// knowledge. A reissued ID would make a leader drop new records as duplicates.
@@ -58,18 +62,25 @@ final class BrokerRemoval {
     }
 
     private final Set<Integer> lost;
+    private final Set<Integer> absent;
     private final ConfigDefinitions configs;
     private final List<VersionedRecord> records = new ArrayList<>();
     private final Map<Outcome, List<TopicPartition>> outcomes = new TreeMap<>();
     private ClusterImage image;
 
-    BrokerRemoval(ClusterImage before, Set<Integer> lost, ConfigDefinitions configs) {
+    BrokerRemoval(
+            ClusterImage before,
+            Set<Integer> lost,
+            Set<Integer> absent,
+            ConfigDefinitions configs) {
         this.lost = lost;
+        this.absent = absent;
         this.configs = configs;
         this.image = before;
         // The controller's own rules would elect one lost broker in place of another.
-        apply(lost.stream().map(this::fence).toList());
-        lost.forEach(this::leavePartitions);
+        apply(Stream.concat(lost.stream(), absent.stream()).map(this::fence).toList());
+        lost.forEach(id -> leavePartitions(id, BrokerTransition.loss(id)));
+        absent.forEach(id -> leavePartitions(id, BrokerTransition.removal(id)));
         var elections = new ArrayList<VersionedRecord>();
         for (TopicImage topic : before.topics().byName().values()) {
             topic.partitions()
@@ -85,6 +96,14 @@ final class BrokerRemoval {
                                         Math.max(0, image.nextProducerId()) + PRODUCER_ID_GAP),
                                 0)));
         apply(lost.stream().map(this::unregister).toList());
+    }
+
+    Set<Integer> lost() {
+        return lost;
+    }
+
+    Set<Integer> absent() {
+        return absent;
     }
 
     List<VersionedRecord> records() {
@@ -113,7 +132,7 @@ final class BrokerRemoval {
         return Objects.requireNonNull(image.broker(id)).epoch();
     }
 
-    private void leavePartitions(int id) {
+    private void leavePartitions(int id, BrokerTransition transition) {
         var view =
                 new ClusterView(
                         image,
@@ -124,7 +143,7 @@ final class BrokerRemoval {
                         new UnreadLogs());
         apply(
                 view.applyTransition(
-                        ClusterView.BrokerTransition.loss(id),
+                        transition,
                         image.topics().byName().values().stream().map(TopicImage::id).toList(),
                         partition -> partition.isr().contains(id) || partition.elr().contains(id)));
     }
@@ -134,19 +153,23 @@ final class BrokerRemoval {
             int index,
             PartitionRegistration before,
             List<VersionedRecord> elections) {
-        if (before.replicas().stream().noneMatch(lost::contains)) {
+        if (before.replicas().stream().noneMatch(id -> lost.contains(id) || absent.contains(id))) {
             return;
         }
+        keepAbsentEligible(topic, index, before, elections);
         List<Integer> survivors =
                 before.replicas().stream().filter(id -> hasReplica(before, id)).toList();
         Optional<Integer> complete =
                 survivors.stream()
+                        .filter(id -> !absent.contains(id))
                         .filter(id -> before.isr().contains(id) || before.elr().contains(id))
                         .findFirst();
         Outcome outcome;
         if (complete.isPresent()) {
             outcome = Outcome.COMPLETE;
             replaceLostLastLeader(topic, index, complete.get(), elections);
+        } else if (survivors.stream().anyMatch(absent::contains)) {
+            outcome = Outcome.WAITING;
         } else if (survivors.size() == 1) {
             outcome = Outcome.INCOMPLETE;
             elections.add(elect(topic, index, survivors.getFirst()));
@@ -155,6 +178,29 @@ final class BrokerRemoval {
         }
         outcomes.computeIfAbsent(outcome, _ -> new ArrayList<>())
                 .add(new TopicPartition(topic.name(), index));
+    }
+
+    /// The ELR takes only the replicas that leave the ISR last, because records may be committed
+    /// between two departures. None were here, so any of the absent ones may lead once it is back.
+    private void keepAbsentEligible(
+            TopicImage topic,
+            int index,
+            PartitionRegistration before,
+            List<VersionedRecord> changes) {
+        List<Integer> elr =
+                Objects.requireNonNull(image.topics().partition(topic.name(), index)).elr();
+        List<Integer> eligible =
+                Stream.concat(elr.stream(), before.isr().stream().filter(absent::contains))
+                        .distinct()
+                        .toList();
+        if (!elr.isEmpty() && !eligible.equals(elr)) {
+            changes.add(
+                    versioned(
+                            new PartitionChangeRecord()
+                                    .topicId(topic.id())
+                                    .partitionId(index)
+                                    .eligibleLeaderReplicas(eligible)));
+        }
     }
 
     /// If the survivor starts after a power loss, it leaves the ELR, and the election then waits

@@ -119,7 +119,7 @@ public final class RecoverTool {
                 .nargs("*")
                 .metavar("ID")
                 .help(
-                        "the brokers whose log directories are lost; by default, those that are other voters");
+                        "the brokers whose log directories are lost; without it, partitions may wait for the other voters");
         parser.addArgument("--dry-run").action(Arguments.storeTrue()).help("only prints the plan");
         parser.addArgument("--yes").action(Arguments.storeTrue()).help("does not ask");
         parser.addArgument("--skip-probe")

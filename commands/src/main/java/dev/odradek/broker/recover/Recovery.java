@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The voters change last, so an interrupted recovery leaves a node that elects nobody, and can be
 /// repeated.
-public record Recovery(
-        Survivor survivor, VoterNode self, Set<Integer> lostBrokers, BrokerRemoval removal) {
+public record Recovery(Survivor survivor, VoterNode self, BrokerRemoval removal) {
     /// More elections than the lost controllers can have held without the survivor. Other nodes
     /// ignore a leader of an epoch below theirs.
     private static final int EPOCH_GAP = 10_000;
@@ -39,10 +39,12 @@ public record Recovery(
     private static final int BATCH_RECORDS = 1_000;
     private static final short DYNAMIC = 1;
 
-    /// The state after the recovery of a partition that has a replica on a lost broker.
+    /// The state after the recovery of a partition that has a replica on a lost or absent broker.
     public enum Outcome {
         /// A surviving replica has all committed records.
         COMPLETE,
+        /// Only a broker that is absent, but not known to be lost, may have all records.
+        WAITING,
         /// The only surviving replica may lack records, and is elected.
         INCOMPLETE,
         /// All surviving replicas may lack records, so their logs must be compared.
@@ -52,7 +54,9 @@ public record Recovery(
     }
 
     /// @param directoryId the ID of the metadata directory
-    /// @param lostBrokers null for the brokers that are other voters
+    /// @param lostBrokers null if the operator has not said which are lost. The other voters are
+    ///   then fenced, because they are down, but their absence does not prove the loss of their
+    ///   logs
     /// @throws RefusalException if the node cannot be recovered this way
     public static Recovery plan(
             MetadataStore store,
@@ -69,18 +73,23 @@ public record Recovery(
                     "Node %d is not among the voters %s. Run this on one of those",
                     key.id(), voters.ids());
         }
-        var lost = new TreeSet<>(lostBrokers == null ? voters.ids() : lostBrokers);
-        if (lostBrokers == null) {
-            lost.removeIf(id -> id == key.id() || image.broker(id) == null);
-        } else if (lost.contains(key.id()) && image.broker(key.id()) != null) {
+        var lost = new TreeSet<>(Objects.requireNonNullElse(lostBrokers, Set.of()));
+        var absent = new TreeSet<>(lostBrokers == null ? voters.ids() : Set.of());
+        absent.removeIf(id -> id == key.id() || image.broker(id) == null);
+        if (lost.contains(key.id()) && image.broker(key.id()) != null) {
             throw new RefusalException("--lost-brokers names this node, %d", key.id());
-        } else if (!image.brokers().keySet().containsAll(lost)) {
+        }
+        if (voters.size() == 1 && lost.stream().allMatch(id -> image.broker(id) == null)) {
+            throw new RefusalException(
+                    "Node %d is already the only voter, and --lost-brokers names no registered broker. Start it",
+                    key.id());
+        }
+        // An interrupted run may have unregistered them.
+        lost.removeIf(id -> image.broker(id) == null && voters.get(id) != null);
+        if (!image.brokers().keySet().containsAll(lost)) {
             throw new RefusalException(
                     "--lost-brokers must name only the registered brokers %s",
                     image.brokers().keySet());
-        }
-        if (voters.size() == 1 && lost.isEmpty()) {
-            throw new RefusalException("Node %d is already the only voter. Start it", key.id());
         }
         if (voters.size() > 1
                 && !survivor.isDynamic()
@@ -93,7 +102,7 @@ public record Recovery(
         }
         var self = new VoterNode(key, voters.endpoints(key.id()), (short) 0, DYNAMIC);
         var configs = new ClusterConfigRules(() -> config, List.of());
-        return new Recovery(survivor, self, lost, new BrokerRemoval(image, lost, configs));
+        return new Recovery(survivor, self, new BrokerRemoval(image, lost, absent, configs));
     }
 
     public Map<Outcome, List<TopicPartition>> outcomes() {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 record RecoveryReport(Recovery recovery, PrintStream out) {
     void printPlan() {
         Survivor survivor = recovery.survivor();
+        BrokerRemoval removal = recovery.removal();
         out.printf(
                 "Node %d has the metadata up to %s (epoch %d, offset %d). Later changes, such as new topics, users and ACLs, are lost.%n",
                 recovery.self().key().id(),
@@ -32,10 +33,17 @@ record RecoveryReport(Recovery recovery, PrintStream out) {
         }
         out.println(
                 "Brokers that count as lost with all their disks (--lost-brokers): "
-                        + list(recovery.lostBrokers().stream()));
+                        + list(removal.lost().stream()));
+        if (!removal.absent().isEmpty()) {
+            out.println(
+                    "Brokers that are fenced until they return or are replaced: "
+                            + list(removal.absent().stream()));
+        }
         out.println(
                 "Brokers that remain: "
-                        + list(recovery.removal().image().brokers().keySet().stream()));
+                        + list(
+                                removal.image().brokers().keySet().stream()
+                                        .filter(id -> !removal.absent().contains(id))));
         recovery.outcomes().forEach(this::printOutcome);
     }
 
@@ -43,6 +51,8 @@ record RecoveryReport(Recovery recovery, PrintStream out) {
         String consequence =
                 switch (outcome) {
                     case COMPLETE -> "with a remaining replica that was in sync";
+                    case WAITING ->
+                            "OFFLINE until a fenced broker returns with its logs. If those are lost, use --lost-brokers, or request an unclean election later";
                     case INCOMPLETE ->
                             "WILL LOSE RECORDS, because the elected replica was not in sync";
                     case UNDECIDED ->
@@ -68,6 +78,10 @@ record RecoveryReport(Recovery recovery, PrintStream out) {
                 recovery.self().key().id());
         out.println(
                 "Consumer groups, and writes with acks=all, fail until min.insync.replicas replicas are back.");
+        if (!recovery.removal().absent().isEmpty()) {
+            out.println(
+                    "A partition whose remaining replicas restart uncleanly, as after a power loss, may also wait for the fenced brokers. odradek-health.sh lists such partitions.");
+        }
         if (recovery.convertsQuorum()) {
             out.println(
                     "On every node, replace controller.quorum.voters with controller.quorum.bootstrap.servers before you format or start it.");

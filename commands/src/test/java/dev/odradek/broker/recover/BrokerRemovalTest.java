@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Brokers 1 and 4 survive, and 2 and 3 are lost.
+/// Brokers 1 and 4 survive, and 2 and 3 are lost or absent.
 class BrokerRemovalTest {
     private static final Uuid TOPIC = new Uuid(7, 7);
 
@@ -43,6 +43,16 @@ class BrokerRemovalTest {
             boolean isSurvivorFenced,
             String replicas,
             String isr) {
+        return remove(hasElr, isUnclean, isSurvivorFenced, replicas, isr, true);
+    }
+
+    private static BrokerRemoval remove(
+            boolean hasElr,
+            boolean isUnclean,
+            boolean isSurvivorFenced,
+            String replicas,
+            String isr,
+            boolean areLost) {
         var delta = new ImageDelta(ClusterImage.EMPTY);
         Consumer<Message> add = record -> delta.replay(VersionedRecord.of(record, 0));
         add.accept(
@@ -77,7 +87,8 @@ class BrokerRemovalTest {
                                         "unclean.leader.election.enable=" + isUnclean)));
         return new BrokerRemoval(
                 delta.apply(new Provenance(9, 1, 0)),
-                new TreeSet<>(List.of(2, 3)),
+                new TreeSet<>(ids(areLost ? "23" : "")),
+                new TreeSet<>(ids(areLost ? "" : "23")),
                 new ClusterConfigRules(() -> config, List.of()));
     }
 
@@ -124,6 +135,28 @@ class BrokerRemovalTest {
         assertThat(removal.outcomes()).containsOnlyKeys(Outcome.COMPLETE);
         assertThat(partition(removal).hasLeader()).isFalse();
         assertThat(partition(removal).isr()).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "231,  231, COMPLETE, 1,  23",
+        "2314, 214, COMPLETE, 1,  ''",
+        "231,  23,  WAITING,  -1, 23",
+        "21,   2,   WAITING,  -1, 2",
+        "23,   23,  WAITING,  -1, 23"
+    })
+    void neverElectsAnIncompleteReplicaInPlaceOfAnAbsentOne(
+            String replicas, String isr, Outcome outcome, int leader, String elr) {
+        for (int options = 0; options < 4; options++) {
+            boolean hasElr = options % 2 == 0;
+            BrokerRemoval removal = remove(hasElr, options / 2 == 0, false, replicas, isr, false);
+
+            assertThat(removal.outcomes()).containsOnlyKeys(outcome);
+            assertThat(partition(removal).leader()).isEqualTo(leader);
+            assertThat(partition(removal).elr())
+                    .containsExactlyInAnyOrderElementsOf(ids(hasElr ? elr : ""));
+            assertThat(removal.image().brokers()).containsOnlyKeys(1, 2, 3, 4);
+        }
     }
 
     @Test

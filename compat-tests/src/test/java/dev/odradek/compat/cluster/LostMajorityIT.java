@@ -65,7 +65,9 @@ class LostMajorityIT {
             survivor.kill();
 
             assertThat(recover(survivor).err()).contains("Nothing was changed");
-            Child.Ended recovered = recover(survivor, "--yes");
+            assertThat(recover(survivor, "--dry-run").out())
+                    .contains("(--lost-brokers): none", "OFFLINE until a fenced broker returns");
+            Child.Ended recovered = recover(survivor, "--yes", "--lost-brokers", "2", "3");
             assertThat(recovered.status()).as(recovered.err()).isZero();
             assertThat(recovered.out())
                     .contains(

@@ -38,9 +38,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +62,7 @@ public class LostMajorityScheduleTest {
     private static final int BROKER = 4;
     private static final int STEPS = 15;
     private static final int DISK_CALLS_MAX = 60;
+    private static final int ELECTIONS_MAX = 50;
     private static final long TIMEOUT_MS = 60_000;
 
     @Test
@@ -70,6 +73,26 @@ public class LostMajorityScheduleTest {
     @Test
     void brokerThatWasLeftRunningRejoins() {
         Seeds.forEach(5, seed -> new Outage(new SplittableRandom(seed), false).run());
+    }
+
+    @Test
+    void survivorEndsWithLeadersIfNoBrokerIsNamedAsLost() {
+        Seeds.forEach(
+                3,
+                seed ->
+                        new Outage(new SplittableRandom(seed), true)
+                                .withoutNamingLostBrokers()
+                                .run());
+    }
+
+    /// A second voter loses only its metadata, and has records that the survivor lacks.
+    @Test
+    void partitionWaitsForTheCompleteReplicaOfAnotherVoter() throws IOException {
+        for (long seed = 0; seed < 2; seed++) {
+            new Outage(new SplittableRandom(seed), false)
+                    .withoutNamingLostBrokers()
+                    .runWithSecondSurvivor();
+        }
     }
 
     public static void run(long seed) {
@@ -89,6 +112,7 @@ public class LostMajorityScheduleTest {
         /// applied a later one.
         private final TreeMap<Long, Integer> acknowledgedUpTo = new TreeMap<>(Map.of(-1L, 0));
 
+        private boolean namesLost = true;
         private @Nullable Map<Outcome, List<TopicPartition>> plan;
 
         Outage(SplittableRandom random, boolean stopsBroker) {
@@ -151,6 +175,38 @@ public class LostMajorityScheduleTest {
             stopped.forEach(ClusterNode::start);
             int known = acknowledgedUpTo.floorEntry(knownOffset).getValue();
             check(List.copyOf(writes.acknowledged().subList(0, known)));
+        }
+
+        Outage withoutNamingLostBrokers() {
+            namesLost = false;
+            return this;
+        }
+
+        void runWithSecondSurvivor() throws IOException {
+            ClusterNode second = cluster.node(survivor.id % 3 + 1);
+            ClusterNode lost = cluster.node(second.id % 3 + 1);
+            var id = new TopicPartition("t", 0);
+            admin.createTopic("t", List.of(List.of(second.id, lost.id, survivor.id)));
+            survivor.machine.kill();
+            cluster.tasks.runForMs(30_000);
+            writes.send(List.of(second), 2);
+            await("the records are acknowledged", () -> !writes.acknowledged().isEmpty());
+            second.machine.kill();
+            cluster.fleet.lose(lost);
+            copyLogOfBroker();
+
+            recover(() -> {});
+            survivor.start();
+            cluster.tasks.runForMs(30_000);
+            assertThat(partition(id).hasLeader()).isFalse();
+
+            second.beforeStart(disk -> {
+                disk.deleteTree(LOG);
+                return true;
+            });
+            second.start();
+            await("the second voter leads", () -> partition(id).leader() == second.id);
+            check(id, Outcome.COMPLETE, writes.acknowledged());
         }
 
         private void disturb() {
@@ -298,13 +354,20 @@ public class LostMajorityScheduleTest {
                                 store,
                                 cluster.setup.config(survivor.id),
                                 survivor.directoryId(survivor.metadataLogDir()),
-                                null);
+                                namesLost ? lostBrokers() : null);
                 if (plan == null) {
                     plan = recovery.outcomes();
                 }
                 beforeWriting.run();
                 recovery.writeTo(store, cluster.clock.wallMs());
             }
+        }
+
+        private Set<Integer> lostBrokers() {
+            return IntStream.range(1, BROKER)
+                    .filter(cluster.fleet::isLost)
+                    .boxed()
+                    .collect(Collectors.toSet());
         }
 
         /// Follows the advice of a broker whose log was longer, but was not copied.
@@ -327,11 +390,13 @@ public class LostMajorityScheduleTest {
         }
 
         private void check(TopicPartition id, Outcome outcome, List<Written> known) {
-            if (outcome == Outcome.LOST) {
+            if (outcome == Outcome.LOST
+                    || partition(id).replicas().stream().allMatch(cluster.fleet::isLost)) {
                 return;
             }
-            if (outcome == Outcome.UNDECIDED) {
-                admin.electUncleanly(id);
+            // After an unclean restart, even a replica that was in sync waits for fenced brokers.
+            if (outcome == Outcome.UNDECIDED || !namesLost) {
+                electUncleanly(id);
             }
             await(id + " has a leader", () -> isInSync(partition(id)));
             for (ClusterNode node : cluster.fleet.all()) {
@@ -352,6 +417,16 @@ public class LostMajorityScheduleTest {
                         cluster.node(partition(id).leader()),
                         known.stream().filter(record -> record.partition().equals(id)).toList(),
                         RestartWorld.ACKNOWLEDGED_RECORDS_SURVIVE);
+            }
+        }
+
+        /// The admin client may send a request to a lost broker.
+        private void electUncleanly(TopicPartition id) {
+            for (int attempt = 0;
+                    attempt < ELECTIONS_MAX && !partition(id).hasLeader();
+                    attempt++) {
+                admin.electUncleanly(id);
+                var _ = cluster.timeline.runUntil(() -> partition(id).hasLeader(), 1_000);
             }
         }
 
