@@ -18,13 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The parts that the main classes of this package share: connecting, errors and the exit status.
 final class ClusterCommand {
-    private static final int FAILED = 1;
-    private static final int USAGE_ERROR = 2;
-
     @FunctionalInterface
     interface Body {
-        /// @return whether the command has succeeded
-        boolean run(PrintStream out) throws ArgumentParserException, StoreException;
+        ExitStatus run(PrintStream out) throws ArgumentParserException, StoreException;
     }
 
     private ClusterCommand() {}
@@ -37,14 +33,14 @@ final class ClusterCommand {
         NodeLog.toReceiver((_, _) -> {});
         PrintStream err = System.err;
         try {
-            return body.run(System.out) ? 0 : FAILED;
+            return body.run(System.out).code;
         } catch (HelpScreenException _) {
             // The parser has already printed the help.
-            return 0;
+            return ExitStatus.SUCCEEDED.code;
         } catch (ArgumentParserException e) {
             err.print(parser.formatUsage());
             err.println(e.getMessage());
-            return USAGE_ERROR;
+            return ExitStatus.USAGE_ERROR.code;
         } catch (InvalidSettingException e) {
             err.println(e.line());
         } catch (StoreException e) {
@@ -55,7 +51,7 @@ final class ClusterCommand {
             err.println(BugLog.message(activity));
             bug.printStackTrace(err);
         }
-        return FAILED;
+        return ExitStatus.FAILED.code;
     }
 
     static RestoreClient connect(

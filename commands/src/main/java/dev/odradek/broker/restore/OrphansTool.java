@@ -26,11 +26,13 @@ public final class OrphansTool {
                         out -> run(OrphansOptions.parse(parser, List.of(args)), out)));
     }
 
-    private static boolean run(OrphansOptions options, PrintStream out) {
+    private static ExitStatus run(OrphansOptions options, PrintStream out) {
         try (RestoreClient client =
                 ClusterCommand.connect(
                         options.bootstrapServers(), options.commandConfig(), new Plugins())) {
-            return new OrphanCleanup(options, client, out, Clock.system()).run();
+            return new OrphanCleanup(options, client, out, Clock.system()).run()
+                    ? ExitStatus.SUCCEEDED
+                    : ExitStatus.FAILED;
         }
     }
 }

@@ -26,6 +26,7 @@ final class Restore {
     private final BucketSurvey survey;
     private final @Nullable TargetCluster cluster;
     private final RestoreReport report;
+    private final Set<TransactionName> found = new HashSet<>();
 
     /// @param cluster null in a dry run that inspects only the bucket
     Restore(
@@ -39,12 +40,12 @@ final class Restore {
         this.report = report;
     }
 
-    /// Returns whether all selected topics are restored or, in a dry run, can be.
+    /// A dry run returns the status that the restore would have.
     ///
     /// @throws StoreException if the bucket is unavailable, in which case nothing was changed
-    boolean run() throws StoreException {
+    ExitStatus run() throws StoreException {
         if (!findsSelection()) {
-            return false;
+            return ExitStatus.FAILED;
         }
         Map<String, Uuid> existing = cluster == null ? Map.of() : cluster.topicIds();
         var plans = new ArrayList<TopicPlan>();
@@ -56,7 +57,12 @@ final class Restore {
         }
         if (cluster != null && !plans.isEmpty()) {
             restore(cluster, plans, existing.keySet());
+        } else {
+            plans.forEach(plan -> decide(UndecidedTransaction.in(plan)));
         }
+        options.decisions().named().keySet().stream()
+                .filter(name -> !found.contains(name))
+                .forEach(report::notUndecided);
         if (cluster != null && options.ownership() == Ownership.OWNED) {
             takeOwnership(cluster, existing);
         }
@@ -121,6 +127,7 @@ final class Restore {
             }
             if (cluster.restoreOf(topic) == null) {
                 report.present(topic, existingId, all);
+                decideOpen(cluster, topic);
                 return null;
             }
             candidates.retainAll(Set.of(existingId));
@@ -166,24 +173,48 @@ final class Restore {
                         plans.stream().map(TopicPlan::id).collect(Collectors.toSet()));
         var started = new ArrayList<TopicPlan>();
         for (TopicPlan plan : plans) {
-            if (attempt(plan, () -> target.start(plan, existing.contains(plan.name()), recorded))
-                    && !options.isDryRun()) {
+            if (attempt(
+                    plan.name(),
+                    () -> target.start(plan, existing.contains(plan.name()), recorded))) {
                 started.add(plan);
             }
         }
         for (TopicPlan plan : started) {
-            if (attempt(plan, () -> target.finish(plan))) {
+            if (options.isDryRun()) {
+                decide(UndecidedTransaction.in(plan));
+            } else if (attempt(plan.name(), () -> target.finish(plan))) {
                 report.restored(plan);
+                decideOpen(target, plan.name());
             }
         }
     }
 
-    private boolean attempt(TopicPlan plan, Runnable step) {
+    private void decideOpen(TargetCluster target, String topic) {
+        var _ = attempt(topic, () -> decide(target.undecided(topic)));
+    }
+
+    /// Ends only the transactions whose outcome the operator has given.
+    private void decide(List<UndecidedTransaction> transactions) {
+        transactions.forEach(each -> found.add(each.name()));
+        for (UndecidedTransaction each : transactions) {
+            Decisions.Outcome outcome = options.decisions().of(each);
+            if (outcome == null) {
+                report.undecided(each);
+                continue;
+            }
+            if (cluster != null && !options.isDryRun()) {
+                cluster.end(each, outcome);
+            }
+            report.decided(each, outcome, options.isDryRun());
+        }
+    }
+
+    private boolean attempt(String topic, Runnable step) {
         try {
             step.run();
             return true;
         } catch (RequestFailedException e) {
-            report.failed(plan.name(), String.valueOf(e.getMessage()));
+            report.failed(topic, String.valueOf(e.getMessage()));
             return false;
         }
     }

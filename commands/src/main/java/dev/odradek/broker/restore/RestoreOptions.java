@@ -45,6 +45,7 @@ record RestoreOptions(
         List<String> keyPrefixes,
         @Nullable Integer maxLeaderEpoch,
         Ownership ownership,
+        Decisions decisions,
         boolean skipsUnreadable,
         boolean isDryRun,
         long timeoutMs) {
@@ -55,7 +56,7 @@ record RestoreOptions(
                                 "Rebuilds tiered topics in a running cluster from their bucket, which it never modifies."
                                         + " If it is interrupted, run it again. See docs/reference/restore.md.")
                         .epilog(
-                                "Exit status: 0 all selected topics are restored, 1 some are not, 2 invalid arguments");
+                                "Exit status: 0 all selected topics are restored, 1 some are not, 2 invalid arguments, 3 all are restored, but transactions are undecided");
         parser.addArgument("file")
                 .metavar("server.properties")
                 .help("the properties file of one of the brokers");
@@ -104,6 +105,15 @@ record RestoreOptions(
         parser.addArgument("--skip-unreadable")
                 .action(Arguments.storeTrue())
                 .help("restores a topic even if some segments are damaged or cannot be decrypted");
+        parser.addArgument("--commit")
+                .action(Arguments.append())
+                .metavar("TRANSACTION")
+                .help(
+                        "commits an undecided transaction, such as payments-0@4, or with 'all' those that --abort does not name");
+        parser.addArgument("--abort")
+                .action(Arguments.append())
+                .metavar("TRANSACTION")
+                .help("like --commit, but hides the records from read_committed consumers");
         parser.addArgument("--dry-run")
                 .action(Arguments.storeTrue())
                 .help("prints the plan and changes nothing");
@@ -142,6 +152,7 @@ record RestoreOptions(
                     list(values, "key_prefix"),
                     values.getInt("max_leader_epoch"),
                     values.getBoolean("take_ownership") ? Ownership.OWNED : Ownership.BORROWED,
+                    Decisions.parse(list(values, "commit"), list(values, "abort")),
                     values.getBoolean("skip_unreadable"),
                     values.getBoolean("dry_run"),
                     values.getLong("timeout_ms"));

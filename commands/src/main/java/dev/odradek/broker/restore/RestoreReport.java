@@ -7,6 +7,7 @@ import dev.odradek.broker.tier.store.Ownership;
 import dev.odradek.wire.codec.Uuid;
 import java.io.PrintStream;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -17,6 +18,7 @@ final class RestoreReport {
     private static final int EXAMPLES_MAX = 5;
 
     private final PrintStream out;
+    private final List<UndecidedTransaction> undecided = new ArrayList<>();
     private int failures;
 
     RestoreReport(PrintStream out) {
@@ -101,11 +103,6 @@ final class RestoreReport {
                                         Lineage.lastEpoch(copy),
                                         Instant.ofEpochMilli(copy.eventTimestampMs())));
         examples(plan.unreadable(), problem -> "Unreadable: " + problem);
-        examples(
-                plan.openTransactions(),
-                offset ->
-                        "Aborted: the transaction at offset %d, whose outcome is not in the bucket"
-                                .formatted(offset));
         if (plan.incomplete() > 0) {
             out.println(
                     "    Left in the bucket: " + count(plan.incomplete(), "incomplete segment"));
@@ -135,6 +132,24 @@ final class RestoreReport {
         out.println("Restored topic " + plan.name());
     }
 
+    void undecided(UndecidedTransaction transaction) {
+        undecided.add(transaction);
+    }
+
+    void decided(UndecidedTransaction transaction, Decisions.Outcome outcome, boolean isDryRun) {
+        String verb =
+                switch (outcome) {
+                    case COMMIT -> isDryRun ? "Would commit" : "Committed";
+                    case ABORT -> isDryRun ? "Would abort" : "Aborted";
+                };
+        out.println(verb + " transaction " + transaction);
+    }
+
+    void notUndecided(TransactionName name) {
+        out.println(
+                "Ignored " + name + ": no such transaction is undecided in the restored topics");
+    }
+
     void transferred(int segments) {
         out.println("Taking ownership of " + count(segments, "segment") + " restored earlier");
     }
@@ -144,8 +159,8 @@ final class RestoreReport {
         out.println("Cannot restore topic " + topic + ": " + reason);
     }
 
-    /// Prints the summary, and returns whether no topic failed.
-    boolean finish(boolean isDryRun, int topics, Ownership ownership) {
+    /// Prints the summary.
+    ExitStatus finish(boolean isDryRun, int topics, Ownership ownership) {
         out.println();
         out.println(
                 (isDryRun
@@ -175,7 +190,29 @@ final class RestoreReport {
                             Two clusters must never share a bucket prefix for new segments: give a rehearsal its own.
                             """;
                 });
-        return failures == 0;
+        if (!undecided.isEmpty()) {
+            printUndecided();
+        }
+        if (failures > 0) {
+            return ExitStatus.FAILED;
+        }
+        return undecided.isEmpty() ? ExitStatus.SUCCEEDED : ExitStatus.UNDECIDED;
+    }
+
+    /// Lists all of them, because each needs a decision.
+    private void printUndecided() {
+        out.println();
+        out.println(
+                "The outcome of %s is unknown, because the bucket has no commit or abort marker:"
+                        .formatted(count(undecided.size(), "transaction")));
+        undecided.forEach(each -> out.println("  Undecided: " + each));
+        out.printf(
+                """
+                The records are kept. Consumers with read_committed wait at each of these offsets until you decide.
+                Run this command again with --commit %1$s or --abort %1$s for each, or with --commit all or --abort all.
+                See docs/reference/restore.md#undecided-transactions
+                """,
+                undecided.getFirst().name());
     }
 
     private static String count(int number, String noun) {

@@ -19,8 +19,10 @@ import dev.odradek.broker.tier.bucket.BucketStores;
 import dev.odradek.broker.tier.restore.BucketSurvey;
 import dev.odradek.broker.tier.store.StoreException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import net.sourceforge.argparse4j.inf.ArgumentParser;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +47,7 @@ public final class RestoreTool {
                         out -> run(RestoreOptions.parse(parser, List.of(args)), out)));
     }
 
-    private static boolean run(RestoreOptions options, PrintStream out) throws StoreException {
+    private static ExitStatus run(RestoreOptions options, PrintStream out) throws StoreException {
         var plugins = new Plugins();
         var config =
                 BrokerConfig.ofTool(
@@ -65,12 +67,16 @@ public final class RestoreTool {
                         new SecureRandom());
         try (BucketStore store =
                         BucketStores.open(bucketSettings(options, config, plugins), environment);
-                RestoreClient client = connect(options, plugins)) {
+                RestoreClient client = connect(options, plugins);
+                var markers =
+                        new MarkerWriter(
+                                environment, plugins, () -> clientSettings(options, plugins))) {
             TargetCluster cluster =
                     client == null
                             ? null
                             : new TargetCluster(
                                     client,
+                                    markers,
                                     options,
                                     options.configsFor(config),
                                     tasks.queue("timer", 1),
@@ -99,6 +105,12 @@ public final class RestoreTool {
                     "--key-prefix needs odradek.remote.store=builtin on all brokers, because Aiven's plug-in finds manifests only under its own prefix");
         }
         return BucketSettings.parse(selection.storeSettings());
+    }
+
+    private static Map<String, String> clientSettings(RestoreOptions options, Plugins plugins) {
+        return options.commandConfig() instanceof Path file
+                ? ServerProperties.read(file, List.of(), System.getenv(), plugins::valueSource)
+                : Map.of();
     }
 
     private static @Nullable RestoreClient connect(RestoreOptions options, Plugins plugins) {

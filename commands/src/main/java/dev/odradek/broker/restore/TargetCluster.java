@@ -12,7 +12,10 @@ import dev.odradek.broker.tier.restore.PartitionPlan;
 import dev.odradek.broker.tier.restore.TopicPlan;
 import dev.odradek.metadata.TopicRestore;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// create the topic -> record its segments -> release the leaders
-///   -> wait for all replicas -> abort open transactions -> delete the TopicRestore
+///   -> wait for all replicas -> delete the TopicRestore -> end the decided transactions
 /// ```
 ///
 /// The topic is created first, because brokers report the segments of topics that do not exist.
@@ -36,6 +39,7 @@ final class TargetCluster {
     private static final long POLL_MS = 200;
 
     private final RestoreClient client;
+    private final MarkerWriter markers;
     private final RestoreOptions options;
     private final Map<String, String> topicConfigs;
     private final TaskQueue timer;
@@ -43,11 +47,13 @@ final class TargetCluster {
 
     TargetCluster(
             RestoreClient client,
+            MarkerWriter markers,
             RestoreOptions options,
             Map<String, String> topicConfigs,
             TaskQueue timer,
             Clock clock) {
         this.client = client;
+        this.markers = markers;
         this.options = options;
         this.topicConfigs = topicConfigs;
         this.timer = timer;
@@ -158,12 +164,37 @@ final class TargetCluster {
                 client.deleteRecordsBefore(
                         plan.name(), partition.partition().partition(), partition.deletedUntil());
             }
-            if (!partition.openTransactions().isEmpty()) {
-                client.abortTransactions(
-                        plan.name(), partition.partition().partition(), partition.endOffset());
-            }
         }
         client.setTopicConfig(plan.name(), TopicSettings.RESTORE.name(), null);
+    }
+
+    /// Returns the open transactions of a restored topic that did not begin in this cluster. An
+    /// open transaction keeps its records from being copied, so they are those with remote records.
+    List<UndecidedTransaction> undecided(String topic) {
+        var undecided = new ArrayList<UndecidedTransaction>();
+        client.openTransactions(topic)
+                .forEach((index, producers) -> {
+                    RestoreClient.LeaderLog log = client.leaderLog(topic, index, Set.of());
+                    producers.stream()
+                            .filter(each ->
+                                    Math.max(each.transactionFirstOffset(), log.startOffset())
+                                            < log.localStartOffset())
+                            .sorted(
+                                    Comparator.comparingLong(
+                                            RestoreClient.ProducerState::transactionFirstOffset))
+                            .map(each ->
+                                    new UndecidedTransaction(
+                                            new TopicPartition(topic, index),
+                                            each,
+                                            log.localStartOffset() - 1))
+                            .forEach(undecided::add);
+                });
+        return undecided;
+    }
+
+    void end(UndecidedTransaction transaction, Decisions.Outcome outcome) {
+        TopicPartition id = transaction.partition();
+        markers.write(client.leader(id.topic(), id.partition()), transaction, outcome);
     }
 
     /// Describes a partition that is not served by all its replicas yet, or returns null.

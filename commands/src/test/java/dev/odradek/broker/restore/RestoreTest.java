@@ -22,7 +22,6 @@ import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
-import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.remote.IndexType;
 import dev.odradek.log.remote.RemotePartitionId;
 import dev.odradek.log.remote.RemoteSegment;
@@ -33,6 +32,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +40,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import net.sourceforge.argparse4j.inf.ArgumentParserException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +63,7 @@ class RestoreTest {
     private Path bucket;
     private BucketStore store;
     private long copies;
+    private ByteBuffer producers = openTransactions(0);
     private RemoteSegment lastCopy;
     private LeaderEpochs epochs = LeaderEpochs.of(List.of(new EpochEntry(0, 0)));
 
@@ -102,20 +104,21 @@ class RestoreTest {
                         copies);
         Path path = Files.write(directory.resolve("segment"), new byte[4]);
         try (DiskFile records = disk.open(path, Disk.Access.READ)) {
-            store.copy(segment, new Source(records, path, epochs));
+            store.copy(segment, new Source(records, path, epochs, producers));
         }
         lastCopy = segment;
         return "%s/%s-%s/%d/%020d-%s"
                 .formatted(bucket, topic, topicId, partition, startOffset, segment.id());
     }
 
-    private record Source(DiskFile records, Path recordsPath, LeaderEpochs epochs)
+    private record Source(
+            DiskFile records, Path recordsPath, LeaderEpochs epochs, ByteBuffer producers)
             implements SegmentSource {
         @Override
         public byte @Nullable [] index(IndexType type) {
             return switch (type) {
                 case OFFSET, TIMESTAMP -> new byte[0];
-                case PRODUCER_SNAPSHOT -> ProducerSnapshot.encode(List.of());
+                case PRODUCER_SNAPSHOT -> producers.array();
                 case LEADER_EPOCH -> EpochCheckpoint.encode(epochs.entries());
                 case TRANSACTION -> null;
             };
@@ -127,6 +130,19 @@ class RestoreTest {
         }
     }
 
+    /// Returns a snapshot in which producer `100 + n` has an open transaction at offset `n`.
+    private static ByteBuffer openTransactions(int count) {
+        ByteBuffer snapshot =
+                ByteBuffer.allocate(10 + count * 46).putShort((short) 1).putInt(0).putInt(count);
+        for (int offset = 0; offset < count; offset++) {
+            snapshot.putLong(100 + offset).putShort((short) 2).putInt(0).putLong(offset).putInt(0);
+            snapshot.putLong(0).putInt(-1).putLong(offset);
+        }
+        var crc = new CRC32C();
+        crc.update(snapshot.array(), 6, snapshot.capacity() - 6);
+        return snapshot.putInt(2, (int) crc.getValue());
+    }
+
     private static RestoreOptions options(String... arguments) throws ArgumentParserException {
         return RestoreOptions.parse(
                 RestoreOptions.parser(),
@@ -135,6 +151,10 @@ class RestoreTest {
     }
 
     private boolean dryRun(String... arguments) throws Exception {
+        return status(arguments) == ExitStatus.SUCCEEDED;
+    }
+
+    private ExitStatus status(String... arguments) throws Exception {
         out.reset();
         RestoreOptions options = options(arguments);
         try (WorkerPool downloads = tasks.pool("download", 2)) {
@@ -169,6 +189,43 @@ class RestoreTest {
         assertThat(dryRun()).isFalse();
         assertThat(report()).contains("deleted records may reappear");
         assertThat(dryRun("--skip-unreadable")).isTrue();
+    }
+
+    @Test
+    void listsEveryTransactionWithoutAMarkerAsUndecided() throws Exception {
+        producers = openTransactions(7);
+        copy("payments", OLD, 0, 0);
+
+        assertThat(status()).isEqualTo(ExitStatus.UNDECIDED);
+        assertThat(report())
+                .contains(
+                        "Undecided: payments-0@0,",
+                        "payments-0@6, the records of producer 106 (epoch 2) in offsets 6 to 9",
+                        "1 of 1 topic can be restored");
+    }
+
+    @Test
+    void endsOnlyTheTransactionsThatTheOperatorDecides() throws Exception {
+        producers = openTransactions(2);
+        copy("payments", OLD, 0, 0);
+
+        assertThat(status("--commit", "payments-0@0", "--abort", "payments-0@9"))
+                .isEqualTo(ExitStatus.UNDECIDED);
+        assertThat(report())
+                .contains(
+                        "Would commit transaction payments-0@0",
+                        "Undecided: payments-0@1",
+                        "Ignored payments-0@9");
+
+        assertThat(status("--commit", "all", "--abort", "payments-0@1"))
+                .isEqualTo(ExitStatus.SUCCEEDED);
+        assertThat(report())
+                .contains(
+                        "Would commit transaction payments-0@0",
+                        "Would abort transaction payments-0@1");
+
+        assertThatThrownBy(() -> options("--commit=all", "--abort=all"))
+                .hasMessageContaining("both");
     }
 
     @Test
@@ -319,6 +376,8 @@ class RestoreTest {
                 "--topic=(",
                 "--topic-id=x",
                 "--config=x",
+                "--commit=payments",
+                "--abort=payments-0@99999999999999999999",
                 "--config=remote.storage.enable=false",
                 "--replication-factor=0"
             })

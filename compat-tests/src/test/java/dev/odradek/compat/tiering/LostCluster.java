@@ -27,6 +27,9 @@ final class LostCluster {
     static final String ORDERS = "orders";
     static final String PAYMENTS = "payments";
 
+    static final List<String> COMMITTED_PAYMENTS =
+            List.of("committed", "undecided0", "undecided1", "undecided2");
+
     private static final String PADDING = "x".repeat(600);
     private static final long MONTH_MS = Duration.ofDays(30).toMillis();
     static final Map<String, String> TOPIC_CONFIGS =
@@ -167,7 +170,7 @@ final class LostCluster {
         assertThat(read(bootstrap, ORDERS, 0)).isEqualTo(orders);
         assertThat(read(bootstrap, PAYMENTS, 0))
                 .extracting(Entry::key)
-                .containsExactly("committed");
+                .isEqualTo(COMMITTED_PAYMENTS);
         assertThat(new Topics(bootstrap).end(ORDERS, 1)).isZero();
 
         write(bootstrap, ORDERS, 0, "new", 3);
@@ -177,6 +180,11 @@ final class LostCluster {
         assertThat(all.get(orders.size()).offset()).isEqualTo(9);
         assertThat(all.getLast().leaderEpoch()).isGreaterThan(orders.getLast().leaderEpoch());
         return all;
+    }
+
+    /// Like [#restore], and commits the transaction without a marker, as its producer did.
+    static Child.Ended restoreCommitted(Node node, String bootstrap) {
+        return restore(node, bootstrap, "--commit", "all");
     }
 
     /// Runs `odradek-restore.sh` with the properties of a node.

@@ -74,7 +74,7 @@ class ObjectServersIT {
             List<LostCluster.Entry> orders = LostCluster.fill("objects-old-" + software, settings);
 
             try (Node node = start("objects-new-" + software, settings)) {
-                Child.Ended restore = LostCluster.restore(node, node.bootstrap());
+                Child.Ended restore = LostCluster.restoreCommitted(node, node.bootstrap());
 
                 assertThat(restore.out()).as(restore.err()).contains("2 of 2 topics restored");
                 LostCluster.checkRestored(node.bootstrap(), orders);

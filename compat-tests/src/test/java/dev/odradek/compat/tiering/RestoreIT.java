@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -66,21 +68,29 @@ class RestoreIT {
             String bootstrap = cluster.bootstrap();
             var topics = new Topics(bootstrap);
 
-            String report =
-                    succeeded(
-                            LostCluster.restore(
-                                    cluster.member(1).node(),
-                                    bootstrap,
-                                    "--config",
-                                    "internal.segment.bytes=1024"));
+            Node first = cluster.member(1).node();
+            Child.Ended undecided =
+                    LostCluster.restore(
+                            first, bootstrap, "--config", "internal.segment.bytes=1024");
 
-            assertThat(report)
+            assertThat(undecided.status()).as("%s", undecided.lines()).isEqualTo(3);
+            assertThat(undecided.out())
                     .contains(
                             "Partition 0: offsets 2 to 8 in 7 segments",
                             "Partition 1: no objects",
-                            "Aborted: the transaction at offset 4",
+                            "Undecided: payments-0@4",
                             "2 of 2 topics restored",
                             "never share a bucket prefix");
+            try (var live = Clients.of(bootstrap).with("transactional.id", "live").textProducer()) {
+                live.initTransactions();
+                live.beginTransaction();
+                var _ = live.send(new ProducerRecord<>(PAYMENTS, 0, "live", ""));
+                live.flush();
+                assertThat(succeeded(LostCluster.restoreCommitted(first, bootstrap)))
+                        .containsOnlyOnce("Committed transaction")
+                        .contains("payments-0@4");
+                live.abortTransaction();
+            }
             assertThat(objects(bucket)).containsAllEntriesOf(objects);
             List<Entry> all = LostCluster.checkRestored(bootstrap, orders);
             LostCluster.awaitCopied(topics, ORDERS, 0, 10);
@@ -91,7 +101,7 @@ class RestoreIT {
                 assertThat(LostCluster.read(bootstrap, ORDERS, 0)).isEqualTo(all);
                 assertThat(LostCluster.read(bootstrap, PAYMENTS, 0))
                         .extracting(Entry::key)
-                        .containsExactly("committed");
+                        .isEqualTo(LostCluster.COMMITTED_PAYMENTS);
             }
 
             assertThat(
@@ -175,6 +185,7 @@ class RestoreIT {
                                             node.bootstrap(),
                                             right[0],
                                             right[1],
+                                            "--abort=all",
                                             "--dry-run")))
                     .contains("2 of 2 topics can be restored");
             assertThat(topics.names()).doesNotContain(ORDERS, PAYMENTS);
@@ -196,7 +207,7 @@ class RestoreIT {
             topics.delete(PAYMENTS);
             var _ = Await.until("the deletion", topics::names, names -> !names.contains(PAYMENTS));
 
-            assertThat(succeeded(LostCluster.restore(node, node.bootstrap())))
+            assertThat(succeeded(LostCluster.restoreCommitted(node, node.bootstrap())))
                     .contains("Restored topic orders", "Restored topic payments");
             LostCluster.checkRestored(node.bootstrap(), orders);
             assertThat(succeeded(LostCluster.restore(node, node.bootstrap(), "--topic", "ord.*")))
@@ -220,7 +231,7 @@ class RestoreIT {
                 assertThat(LostCluster.restore(member.node(), cluster.bootstrap()).err())
                         .contains("does not run Odradek");
                 member.stop().become(Kind.ODRADEK).start();
-                succeeded(LostCluster.restore(member.node(), cluster.bootstrap()));
+                succeeded(LostCluster.restoreCommitted(member.node(), cluster.bootstrap()));
 
                 member.stop().become(Kind.KAFKA).start();
 

@@ -1,6 +1,8 @@
 package dev.odradek.broker.plugin;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.wire.codec.Uuid;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -22,6 +24,11 @@ public interface RestoreClient extends ClusterClient {
             long localStartOffset,
             long endOffset,
             Map<Integer, Long> epochEnds) {}
+
+    /// A producer in one partition.
+    ///
+    /// @param coordinatorEpoch that of its last marker, or -1
+    record ProducerState(long id, short epoch, int coordinatorEpoch, long transactionFirstOffset) {}
 
     /// Returns the IDs of the topics that the client may describe, by name.
     Map<String, Uuid> topicIds();
@@ -65,8 +72,11 @@ public interface RestoreClient extends ClusterClient {
     /// reached `offset`.
     void deleteRecordsBefore(String topic, int partition, long offset);
 
-    /// Aborts the open transactions of a partition that began before an offset.
-    void abortTransactions(String topic, int partition, long beforeOffset);
+    /// Returns the producers that have an open transaction, for the partitions that have any.
+    Map<Integer, List<ProducerState>> openTransactions(String topic);
+
+    /// Returns the address of a partition's leader.
+    PeerAddress leader(String topic, int partition);
 
     /// @param epochs none of them above the current leader epoch
     LeaderLog leaderLog(String topic, int partition, Set<Integer> epochs);

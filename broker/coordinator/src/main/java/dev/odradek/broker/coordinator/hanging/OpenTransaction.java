@@ -2,6 +2,7 @@ package dev.odradek.broker.coordinator.hanging;
 
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.ActiveProducer;
+import dev.odradek.log.PartitionLog;
 
 /// A transaction that is open in a partition that this broker leads.
 ///
@@ -23,6 +24,14 @@ record OpenTransaction(
                         instanceof ActiveProducer now
                 && now.transactionFirstOffset() == producer.transactionFirstOffset()
                 && now.epoch() == producer.epoch();
+    }
+
+    /// Whether it has records that are only in remote storage. Records are copied only after their
+    /// transaction has ended, so its marker was lost, as in a restore from the bucket.
+    boolean isRemote() {
+        PartitionLog log = partition.log();
+        return Math.max(producer.transactionFirstOffset(), log.logStartOffset())
+                < log.localStartOffset();
     }
 
     @Override

@@ -41,6 +41,10 @@ import org.slf4j.LoggerFactory;
 final class Resolution {
     private static final Logger log = LoggerFactory.getLogger(Resolution.class);
 
+    private static final Verdict MARKER_NOT_COPIED =
+            new Verdict.Unknown(
+                    "its records are in remote storage, but its marker is not. To commit or abort it, use odradek-restore.sh");
+
     /// The settings and times that apply to one attempt to end hanging transactions.
     ///
     /// @param timeoutMsMax `transaction.max.timeout.ms`
@@ -149,6 +153,11 @@ final class Resolution {
             if (!coordinators.failures().isEmpty()) {
                 throw new CompletionException(coordinators.failures().getFirst());
             }
+            if (open.isRemote()) {
+                // It has ended once, so not even a hidden coordinator will end it again.
+                apply(open, MARKER_NOT_COPIED);
+                return CompletableFuture.allOf();
+            }
             holds.onUncheckable(open);
         }
         boolean isRunning =
@@ -217,7 +226,9 @@ final class Resolution {
         if (!found.failures.isEmpty()) {
             throw new CompletionException(found.failures.values().iterator().next());
         }
-        return verdict;
+        return verdict instanceof Verdict.Forgotten && each.open.isRemote()
+                ? MARKER_NOT_COPIED
+                : verdict;
     }
 
     /// The outcome of the first of two transactions must not end the second.

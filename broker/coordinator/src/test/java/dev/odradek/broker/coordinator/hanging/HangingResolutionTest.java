@@ -116,6 +116,22 @@ class HangingResolutionTest {
         assertThat(coordinator.producerEpoch()).isEqualTo(6);
     }
 
+    /// A coordinator knows its producer ID if the new cluster has issued that ID again.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leavesARestoredTransactionToTheOperator(boolean hasCoordinator) throws IOException {
+        orders.restoreWithoutMarker();
+        if (hasCoordinator) {
+            forgetAndFence();
+        }
+
+        runFirstCheck("authorizer.class.name=org.example.Authorizer");
+        cluster.runForMs(2_000);
+
+        assertThat(orders.producer().transactionFirstOffset()).isZero();
+        assertThat(broker.hangingPartitions()).isOne();
+    }
+
     @Test
     void leavesOtherPartitionsAloneIfTheEpochHasHadSeveralTransactions() {
         orders.write("commit5 data5", WRITTEN_MS).failOver();

@@ -7,9 +7,14 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.ActiveProducer;
 import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.ClosedSegment;
 import dev.odradek.log.LogSlice;
+import dev.odradek.log.LogTiering;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.TieringConfig;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.remote.IndexType;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.compress.Codec;
@@ -99,6 +104,22 @@ final class ProducerLog {
         List<Integer> replicas = List.of(TestLogs.BROKER, 2);
         partition.apply(
                 TestLogs.registration(2, partition.leadership().epoch() + 1, replicas, replicas));
+    }
+
+    /// Commits the open transaction, and then restarts the log from a copy without the marker.
+    void restoreWithoutMarker() throws IOException {
+        PartitionLog log = partition.log();
+        long endOffset = log.logEndOffset();
+        log.reconfigure(log.config().with(new TieringConfig(true, false, false, -1, -1, 0, -1)));
+        log.roll();
+        write("commit" + producer().epoch(), producer().lastTimestampMs());
+        byte[] producers;
+        try (var copy = (ClosedSegment) log.tiering().nextToCopy(0)) {
+            producers = requireNonNull(copy.index(IndexType.PRODUCER_SNAPSHOT));
+        }
+        assertThat(log.tiering().restartFrom(0, endOffset, log.epochs(), producers))
+                .isEqualTo(LogTiering.Restart.RESTARTED);
+        failOver();
     }
 
     void deleteBefore(long offset) {

@@ -1,8 +1,10 @@
 package dev.odradek.broker.plugin.kafka;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.plugin.RestoreClient;
 import dev.odradek.wire.codec.Uuid;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,7 +15,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -22,7 +23,6 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
@@ -32,6 +32,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -174,22 +175,44 @@ final class KafkaRestoreClient extends KafkaClusterClient implements RestoreClie
     }
 
     @Override
-    public void abortTransactions(String topic, int partition, long beforeOffset) {
-        var named = new TopicPartition(topic, partition);
-        for (ProducerState producer :
-                get(admin.describeProducers(List.of(named)).partitionResult(named))
-                        .activeProducers()) {
-            if (producer.currentTransactionStartOffset().orElse(Long.MAX_VALUE) < beforeOffset) {
-                get(
-                        admin.abortTransaction(
-                                        new AbortTransactionSpec(
-                                                named,
-                                                producer.producerId(),
-                                                (short) producer.producerEpoch(),
-                                                Math.max(0, producer.coordinatorEpoch().orElse(0))))
-                                .all());
+    public Map<Integer, List<ProducerState>> openTransactions(String topic) {
+        List<TopicPartition> partitions =
+                partitionsOf(topic).stream()
+                        .map(each -> new TopicPartition(topic, each.partition()))
+                        .toList();
+        var open = new TreeMap<Integer, List<ProducerState>>();
+        for (var described : get(admin.describeProducers(partitions).all()).entrySet()) {
+            for (var each : described.getValue().activeProducers()) {
+                each.currentTransactionStartOffset()
+                        .ifPresent(offset ->
+                                open.computeIfAbsent(
+                                                described.getKey().partition(),
+                                                _ -> new ArrayList<>())
+                                        .add(
+                                                new ProducerState(
+                                                        each.producerId(),
+                                                        (short) each.producerEpoch(),
+                                                        each.coordinatorEpoch().orElse(-1),
+                                                        offset)));
             }
         }
+        return open;
+    }
+
+    @Override
+    public PeerAddress leader(String topic, int partition) {
+        return partitionsOf(topic).stream()
+                .filter(each -> each.partition() == partition && each.leader() != null)
+                .map(each -> new PeerAddress(each.leader().host(), each.leader().port()))
+                .findFirst()
+                .orElseThrow(() ->
+                        new RequestFailedException("partition " + partition + " has no leader"));
+    }
+
+    private List<TopicPartitionInfo> partitionsOf(String topic) {
+        return Objects.requireNonNull(
+                        get(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic))
+                .partitions();
     }
 
     @Override

@@ -5,7 +5,7 @@
 /// 2. It writes the segments to `__remote_log_metadata`, and advances the config.
 /// 3. Each leader loads the epochs and producers of its last segment. Followers start from remote
 ///    storage like any new replica.
-/// 4. When all are in sync, the tool aborts the open transactions and deletes the config.
+/// 4. When all are in sync, the tool deletes the config. Open transactions await the operator.
 @NullMarked
 package dev.odradek.broker.tier.restore;
 
