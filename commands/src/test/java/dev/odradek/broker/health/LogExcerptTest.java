@@ -16,6 +16,7 @@ class LogExcerptTest {
                 "Changed orders-0: leader=1, isr=[1, 2] (state.change.logger)\n",
                 "Updated configs: retention.ms=5, ssl.key.password=[hidden], num.io.threads=2"
                         + OWN,
+                "Changed: [{\"retention.ms\":\"5\"},{\"value\":\"8\"}]" + OWN,
                 "Listening on PLAINTEXT://a:9092, SSL://a:9093" + OWN,
                 "Failed to write: java.io.IOException: No space left on device" + OWN,
                 "Unexpected error"
@@ -41,6 +42,8 @@ class LogExcerptTest {
                 "Failed to start: java.lang.RuntimeException: hush is wrong" + OWN,
                 "Invalid value a hush for configuration broker.rack: too long" + OWN,
                 "Options: -Xmx1g -Dpin=a hush" + OWN,
+                "Changed: [{\"name\":\"sasl.kerberos.kinit.cmd\",\"value\":\"a \\\" hush\"}]" + OWN,
+                "Changed: {\"sasl.kerberos.kinit.cmd\":\"hush\"}" + OWN,
                 "Environment: PIN=hush" + OWN,
                 "Module required password=\"a hush\";" + OWN,
                 "Set sasl.kerberos.kinit.cmd=/bin/login hush" + OWN,
