@@ -152,11 +152,8 @@ class LongScriptTest {
     @Test
     void sharesIgnoreTheBuildDirectory(@TempDir Path clone) throws Exception {
         Path script = copyOfShareScript(clone);
-        for (String directory : List.of("log", "target/released/log")) {
-            Files.writeString(
-                    Files.createDirectories(clone.resolve(directory)).resolve("SlowTest.java"),
-                    "class SlowTest extends PlantedBugSuite {}");
-        }
+        writeLongTest(clone.resolve("log"), "SlowTest");
+        writeLongTest(clone.resolve("target/released/log"), "SlowTest");
 
         assertThat(output(script + " --list --of 1 OtherTest 0"))
                 .containsExactly("Share 0 of 1", "log/SlowTest.java");
@@ -165,8 +162,7 @@ class LongScriptTest {
     @Test
     void successiveSubmissionsRunEveryShare(@TempDir Path clone) throws Exception {
         Path script = copyOfShareScript(clone);
-        Files.writeString(
-                clone.resolve("SlowTest.java"), "class SlowTest extends PlantedBugSuite {}");
+        writeLongTest(clone, "SlowTest");
         var shares = new ArrayList<String>();
 
         for (int submission = 0; submission < 16; submission++) {
@@ -175,6 +171,42 @@ class LongScriptTest {
         }
 
         assertThat(shares).doesNotHaveDuplicates().allMatch(it -> it.endsWith(" of 16"));
+    }
+
+    @Test
+    void newTestChangesTheShareOfNoOtherTest(@TempDir Path clone) throws Exception {
+        Path script = copyOfShareScript(clone);
+        for (int i = 0; i < 8; i++) {
+            writeLongTest(clone.resolve("log"), "Slow" + i + "Test");
+        }
+        Map<String, Integer> before = sharesByClass(script);
+
+        writeLongTest(clone.resolve("base"), "AddedTest");
+        Files.move(clone.resolve("log/Slow7Test.java"), clone.resolve("base/Slow7Test.java"));
+
+        assertThat(Set.copyOf(before.values())).hasSizeGreaterThan(1);
+        assertThat(sharesByClass(script))
+                .hasSize(9)
+                .containsKey("AddedTest")
+                .containsAllEntriesOf(before);
+    }
+
+    private static Map<String, Integer> sharesByClass(Path script) throws Exception {
+        var shares = new HashMap<String, Integer>();
+        for (int share = 0; share < 16; share++) {
+            for (String line : output(script + " --list " + share)) {
+                if (line.endsWith(".java")) {
+                    assertThat(shares.put(line.replaceAll(".*/|\\.java", ""), share)).isNull();
+                }
+            }
+        }
+        return shares;
+    }
+
+    private static void writeLongTest(Path directory, String name) throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory).resolve(name + ".java"),
+                "class " + name + " extends PlantedBugSuite {}");
     }
 
     private static Path copyOfShareScript(Path clone) throws IOException {
