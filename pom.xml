@@ -84,8 +84,8 @@
     <zstd.version>1.6.0-3</zstd.version>
     <caffeine.version>3.3.1</caffeine.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <!-- Same version as Kafka, so that the coordinators of a mixed cluster accept the same subscription patterns. -->
-    <re2j.version>1.8</re2j.version>
+    <!-- Kafka's library, so that the coordinators of a mixed cluster accept the same patterns. PatternCost models its costs. -->
+    <re2j.version>1.9</re2j.version>
     <hash4j.version>0.31.0</hash4j.version>
     <!-- Same version as Kafka, whose tools are on the test class path. -->
     <argparse4j.version>0.7.0</argparse4j.version>

@@ -13,7 +13,6 @@
 
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-raft</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
 
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
   </dependencies>

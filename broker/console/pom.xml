@@ -16,7 +16,6 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-monitoring</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-balancer</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-repair</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
 
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId><type>test-jar</type></dependency>

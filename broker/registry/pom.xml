@@ -14,7 +14,6 @@
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-coordinator</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
 
     <dependency>
       <groupId>dev.odradek</groupId><artifactId>odradek-broker-schema</artifactId><scope>test</scope>

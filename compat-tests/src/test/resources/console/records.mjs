@@ -57,7 +57,7 @@ const STEPS = {
     await expectText('No records found.')
     await page.getByLabel('RE2 pattern').check()
     await search('(')
-    await expectText('not valid RE2 syntax')
+    await expectText('RE2 pattern was rejected')
     await search('^order-12[89]$')
     await expectText('2 matches')
   },

@@ -1,12 +1,13 @@
 package dev.odradek.groups;
 
+import dev.odradek.base.text.LinearPattern;
 import dev.odradek.groups.consumer.RegexResolver;
-import dev.odradek.groups.consumer.TopicRegexes;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -140,8 +141,13 @@ public final class ScenarioTopics implements RegexResolver {
             ClientContext member, Set<String> regexes, Consumer<@Nullable Resolved> onResolved) {
         Set<String> all = Set.copyOf(regexes);
         lookups.add(() -> {
-            var found = TopicRegexes.match(all, view.topics().keySet());
-            found.values().forEach(names -> names.removeAll(denied));
+            var found = new HashMap<String, Set<String>>();
+            for (String regex : all) {
+                LinearPattern pattern = LinearPattern.compile(regex);
+                var names = new HashSet<>(view.topics().keySet());
+                names.removeIf(name -> denied.contains(name) || !pattern.matches(name));
+                found.put(regex, names);
+            }
             onResolved.accept(lookupsSucceed ? new Resolved(view.version(), found) : null);
         });
     }

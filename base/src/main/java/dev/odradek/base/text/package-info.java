@@ -1,6 +1,7 @@
 /// Safe logging and matching of untrusted text, and the names and levels of loggers.
 ///
-/// A [dev.odradek.base.text.BoundedRegexMatcher] is not thread-safe; the other types are.
+/// [dev.odradek.base.text.BoundedRegexMatcher] and [dev.odradek.base.text.MeteredText] are not
+/// thread-safe; the other types are.
 @NullMarked
 package dev.odradek.base.text;
 

@@ -130,7 +130,7 @@ public final class ConsumerGroupHeartbeat {
         return text != null && text.isBlank();
     }
 
-    /// @param request a request that passed [#checkRequest]
+    /// @param request a request that passed [#checkRequest], and whose regular expression is valid
     public ConsumerGroupHeartbeatResponse heartbeat(
             ClientContext client, ConsumerGroupHeartbeatRequest request, CoordinatorResult result) {
         Group known = directory.get(request.groupId());
@@ -154,9 +154,7 @@ public final class ConsumerGroupHeartbeat {
             @Nullable Group known, ConsumerGroupHeartbeatRequest request) {
         boolean joins = request.memberEpoch() == MemberEpochs.JOINING;
         if (known instanceof ConsumerGroup group) {
-            HeartbeatError rejection =
-                    joins ? checkJoin(group, request) : checkMember(group, request);
-            return rejection != null ? rejection : checkRegex(group, request);
+            return joins ? checkJoin(group, request) : checkMember(group, request);
         }
         if (known == null && !joins) {
             return HeartbeatError.groupNotFound(GroupType.CONSUMER, known, request.groupId());
@@ -164,11 +162,10 @@ public final class ConsumerGroupHeartbeat {
         if (known instanceof ClassicGroup group && joins && !group.isEmpty()) {
             HeartbeatError rejection = migration.checkUpgrade(group);
             boolean isMember = group.memberships().stream().anyMatch(m -> isReplacedBy(m, request));
-            rejection = rejection != null || isMember ? rejection : checkSize(group.size());
-            return rejection != null ? rejection : checkRegex(null, request);
+            return rejection != null || isMember ? rejection : checkSize(group.size());
         }
         return known == null || (joins && known instanceof ClassicGroup)
-                ? checkRegex(null, request)
+                ? null
                 : HeartbeatError.wrongType(GroupType.CONSUMER, request.groupId());
     }
 
@@ -245,24 +242,6 @@ public final class ConsumerGroupHeartbeat {
             return null;
         }
         return HeartbeatError.fencedEpoch(GroupType.CONSUMER, received, current.epoch());
-    }
-
-    private static @Nullable HeartbeatError checkRegex(
-            @Nullable ConsumerGroup group, ConsumerGroupHeartbeatRequest request) {
-        String regex = request.subscribedTopicRegex();
-        if (regex == null || regex.isEmpty() || (group != null && group.subscribers(regex) > 0)) {
-            return null;
-        }
-        String validationError = TopicRegexes.syntaxError(regex);
-        return validationError.isEmpty()
-                ? null
-                : new HeartbeatError(
-                        ErrorCode.INVALID_REGULAR_EXPRESSION,
-                        "SubscribedTopicRegex `"
-                                + regex
-                                + "` is not a valid regular expression: "
-                                + validationError
-                                + ".");
     }
 
     // Joins and regular heartbeats

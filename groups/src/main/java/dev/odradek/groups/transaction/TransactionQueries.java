@@ -1,7 +1,6 @@
 package dev.odradek.groups.transaction;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.text.BoundedRegexMatcher;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.coordinator.TransactionLogValue.PartitionsSchema;
@@ -14,8 +13,6 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 
 /// Handles ListTransactions and DescribeTransactions.
 ///
@@ -29,6 +26,7 @@ final class TransactionQueries {
         this.transactions = transactions;
     }
 
+    /// Applies all filters except the pattern, which is too expensive for the shard's queue.
     ListTransactionsResponse list(ListTransactionsRequest request, long nowMs) {
         var response = new ListTransactionsResponse();
         Set<TransactionState> states = EnumSet.noneOf(TransactionState.class);
@@ -40,36 +38,23 @@ final class TransactionQueries {
                 states.add(state);
             }
         }
-        String idPattern = request.transactionalIdPattern();
-        try {
-            Pattern ids =
-                    idPattern == null || idPattern.isEmpty()
-                            ? null
-                            : BoundedRegexMatcher.compile(idPattern);
-            var producerIds = new HashSet<>(request.producerIdFilters());
-            var matcher = new BoundedRegexMatcher();
-            transactions
-                    .all()
-                    .forEach((transactionalId, known) -> {
-                        if ((request.stateFilters().isEmpty() || states.contains(known.state()))
-                                && (producerIds.isEmpty()
-                                        || producerIds.contains(known.producerId()))
-                                && (request.durationFilter() < 0
-                                        || nowMs - known.startedAtMs() > request.durationFilter())
-                                && (ids == null || matcher.matches(ids, transactionalId))) {
-                            response.transactionStates()
-                                    .add(
-                                            new ListTransactionsResponse.TransactionState()
-                                                    .transactionalId(transactionalId)
-                                                    .producerId(known.producerId())
-                                                    .transactionState(known.state().stateName()));
-                        }
-                    });
-            return response;
-        } catch (PatternSyntaxException | BoundedRegexMatcher.BudgetExceededException _) {
-            return new ListTransactionsResponse()
-                    .errorCode(ErrorCode.INVALID_REGULAR_EXPRESSION.code());
-        }
+        var producerIds = new HashSet<>(request.producerIdFilters());
+        transactions
+                .all()
+                .forEach((transactionalId, known) -> {
+                    if ((request.stateFilters().isEmpty() || states.contains(known.state()))
+                            && (producerIds.isEmpty() || producerIds.contains(known.producerId()))
+                            && (request.durationFilter() < 0
+                                    || nowMs - known.startedAtMs() > request.durationFilter())) {
+                        response.transactionStates()
+                                .add(
+                                        new ListTransactionsResponse.TransactionState()
+                                                .transactionalId(transactionalId)
+                                                .producerId(known.producerId())
+                                                .transactionState(known.state().stateName()));
+                    }
+                });
+        return response;
     }
 
     /// @param request a request for a single transactional ID

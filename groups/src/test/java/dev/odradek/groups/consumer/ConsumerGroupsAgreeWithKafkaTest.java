@@ -27,7 +27,7 @@ class ConsumerGroupsAgreeWithKafkaTest {
     private static final int STEPS = 250;
     private static final int VERSION = 1;
     private static final String[] TOPICS = {"a", "b", "c", "d"};
-    private static final String[] REGEXES = {"", "a|b", "[b-d]", "nothing", "("};
+    private static final String[] REGEXES = {"", "a|b", "[b-d]", "nothing"};
 
     @Test
     void consumerProtocolMatchesKafka() {
@@ -191,7 +191,6 @@ class ConsumerGroupsAgreeWithKafkaTest {
                     client.instanceId != null || regexSubscribers.contains(client.memberId);
             return mayHaveRegex
                     && !regex.isEmpty()
-                    && TopicRegexes.syntaxError(regex).isEmpty()
                     && Stream.of(TOPICS)
                             .noneMatch(topic ->
                                     topic.matches(regex)

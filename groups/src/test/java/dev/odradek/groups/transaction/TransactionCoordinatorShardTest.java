@@ -820,74 +820,14 @@ class TransactionCoordinatorShardTest {
                         new ListTransactionsRequest().stateFilters(List.of("Lost")),
                         new ListTransactionsRequest().stateFilters(List.of("Empty")),
                         new ListTransactionsRequest().producerIdFilters(List.of(7L)),
-                        new ListTransactionsRequest().durationFilter(5_000),
-                        new ListTransactionsRequest().transactionalIdPattern("y.*"))) {
+                        new ListTransactionsRequest().durationFilter(5_000))) {
             assertThat(list(none).transactionStates()).as("%s", none).isEmpty();
         }
         for (var all :
                 List.of(
                         new ListTransactionsRequest().producerIdFilters(List.of(producer.id())),
-                        new ListTransactionsRequest().durationFilter(4_999),
-                        new ListTransactionsRequest().transactionalIdPattern("[x-z]"))) {
+                        new ListTransactionsRequest().durationFilter(4_999))) {
             assertThat(list(all).transactionStates()).as("%s", all).hasSize(1);
-        }
-    }
-
-    private void init(String transactionalId) {
-        scenario.send(
-                Apis.INIT_PRODUCER_ID,
-                5,
-                new InitProducerIdRequest()
-                        .transactionalId(transactionalId)
-                        .transactionTimeoutMs(1)
-                        .producerId(-1)
-                        .producerEpoch((short) -1));
-    }
-
-    @Test
-    void patternMatchingBudgetIsSharedByAllIds() {
-        String slow = "(.*)(.*)b";
-        String id = "a".repeat(700);
-        init(id);
-        assertThat(list(new ListTransactionsRequest().transactionalIdPattern(slow)).errorCode())
-                .isZero();
-
-        for (int i = 0; i < 10; i++) {
-            init(id + i);
-        }
-
-        assertThat(list(new ListTransactionsRequest().transactionalIdPattern(slow)).errorCode())
-                .isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION.code());
-        assertThat(
-                        list(new ListTransactionsRequest().transactionalIdPattern(".*5"))
-                                .transactionStates())
-                .hasSize(1);
-    }
-
-    @Test
-    void matchesLongPatterns() {
-        String id = "x".repeat(30_000);
-        init(id);
-        init("other");
-
-        assertThat(
-                        list(new ListTransactionsRequest().transactionalIdPattern(id))
-                                .transactionStates())
-                .hasSize(1);
-        assertThat(
-                        list(new ListTransactionsRequest().transactionalIdPattern(id + "|other"))
-                                .transactionStates())
-                .hasSize(2);
-    }
-
-    @Test
-    void rejectsInvalidOrTooExpensivePattern() {
-        init("a".repeat(60));
-
-        for (String pattern : List.of("(", "(.*)(.*)(.*)(.*)(.*)(.*)b")) {
-            var request = new ListTransactionsRequest().transactionalIdPattern(pattern);
-            assertThat(ErrorCode.of(list(request).errorCode()))
-                    .isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
         }
     }
 

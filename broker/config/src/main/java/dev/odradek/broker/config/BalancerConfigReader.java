@@ -1,6 +1,6 @@
 package dev.odradek.broker.config;
 
-import dev.odradek.broker.config.setting.LinearPattern;
+import dev.odradek.base.text.LinearPattern;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.OwnBalancerSettings;
 import dev.odradek.controller.spi.BalancerConfig;
@@ -46,7 +46,7 @@ final class BalancerConfigReader {
         Predicate<String> isExcluded =
                 exclude.isEmpty()
                         ? BalancerSettings.DEFAULTS.isExcluded()
-                        : LinearPattern.compile(exclude).orElseThrow()::matches;
+                        : LinearPattern.compile(exclude)::matches;
         long deadMs = get(OwnBalancerSettings.DEAD_MS);
         int diskPercent = get(OwnBalancerSettings.DISK_PERCENT);
         long bytesPerSecond = get(OwnBalancerSettings.BYTES_PER_SECOND);

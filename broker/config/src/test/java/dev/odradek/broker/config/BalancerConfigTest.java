@@ -41,7 +41,7 @@ class BalancerConfigTest {
                 Arguments.of(PREFIX + "drain", "-1", "containing broker IDs"),
                 Arguments.of(PREFIX + "exclude", "orders(", "RE2 syntax"),
                 Arguments.of(PREFIX + "exclude", "(a)\\1", "RE2 syntax"),
-                Arguments.of(PREFIX + "exclude", "((a{1000}){1000}){1000}", "nested repetitions"),
+                Arguments.of(PREFIX + "exclude", "((a{1000}){1000}){1000}", "moderate size"),
                 Arguments.of(PREFIX + "dead.ms", "-1", "at least 0"),
                 Arguments.of(PREFIX + "disk.percent", "101", "from 1 to 100"),
                 Arguments.of(PREFIX + "bytes.per.second", "0", "at least 1"),

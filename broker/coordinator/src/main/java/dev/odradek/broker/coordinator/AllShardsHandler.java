@@ -8,6 +8,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Handles a request without a key by merging the responses of all local coordinator shards. Each
 /// request holds a whole list in memory, so it is queued as a large response.
@@ -35,6 +36,14 @@ public abstract class AllShardsHandler<Q extends Message, R extends Message>
     /// Merges the successful responses, of which there may be none.
     protected abstract R merge(List<R> parts);
 
+    /// Applies the filters that the shards leave to the handler, by default none.
+    ///
+    /// @param parts the responses of the shards, which may be modified
+    /// @param onFiltered called once, on any thread
+    protected void filter(Q request, List<R> parts, Consumer<List<R>> onFiltered) {
+        onFiltered.accept(parts);
+    }
+
     @Override
     public final Api<Q, R> api() {
         return api;
@@ -42,11 +51,10 @@ public abstract class AllShardsHandler<Q extends Message, R extends Message>
 
     @Override
     public final void handle(RequestContext context, Q request, Responder<R> reply) {
+        Consumer<List<R>> onParts = parts -> filter(request, parts, kept -> respond(kept, reply));
         reply.collect(
                 coordinator.partitions(),
-                _ ->
-                        coordinator.submitToAll(
-                                api, context, request, parts -> respond(parts, reply)));
+                _ -> coordinator.submitToAll(api, context, request, onParts));
     }
 
     private void respond(List<R> parts, Responder<R> reply) {

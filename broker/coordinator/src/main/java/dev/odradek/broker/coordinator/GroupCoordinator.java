@@ -1,7 +1,6 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.task.Tasks;
-import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ConsumerGroupConfig;
@@ -68,7 +67,7 @@ public final class GroupCoordinator {
     /// @param assignors the consumer group assignors, the default first
     /// @param shareAssignor the assignor of all share groups
     /// @param random generates the IDs of new members
-    /// @param regexWorkers the pool that resolves regular expressions; owned by the caller
+    /// @param patterns resolves regular expressions; owned by the caller
     /// @param meters counts the events of all groups
     public static CoordinatorRuntime<GroupCoordinatorShard> open(
             BrokerConfig config,
@@ -79,14 +78,13 @@ public final class GroupCoordinator {
             Cluster cluster,
             List<Assignor> assignors,
             ShareAssignor shareAssignor,
-            WorkerPool regexWorkers,
+            PatternSearches patterns,
             GroupMeters meters) {
         GroupCoordinatorSettings settings = settings(config, cluster, assignors, shareAssignor);
         var dependencies =
                 new ConsumerGroups.Dependencies(
                         cluster.topics(),
-                        new TopicRegexSearch(
-                                regexWorkers, cluster.topics(), cluster.permissions()));
+                        new TopicRegexSearch(patterns, cluster.topics(), cluster.permissions()));
         return new CoordinatorRuntime<>(
                 new CoordinatorRuntime.Definition<>(
                         CoordinatorType.GROUP,

@@ -55,7 +55,7 @@ public final class TestGroups {
                 cluster,
                 List.of(new UniformAssignor(), new RangeAssignor()),
                 ShareAssignor.SIMPLE,
-                tasks.pool("search", 1),
+                new PatternSearches(tasks.pool("search", 1), tasks, clock),
                 meters);
     }
 }

@@ -6,8 +6,8 @@ import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.base.text.LinearPattern;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.setting.LinearPattern;
 import dev.odradek.broker.config.table.RegistrySettings;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.format.RecordValidator;
@@ -99,7 +99,7 @@ final class ProduceValidation implements RecordValidator {
     }
 
     private static Predicate<String> matcher(String regex) {
-        return LinearPattern.compile(regex).orElseThrow()::matches;
+        return LinearPattern.compile(regex)::matches;
     }
 
     private Policy policy(String topic) {

@@ -8,6 +8,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.metadata.TestCluster;
+import dev.odradek.broker.request.group.ConsumerGroupHeartbeatHandler;
 import dev.odradek.broker.request.group.DeleteGroupsHandler;
 import dev.odradek.broker.request.group.DescribeGroupsHandler;
 import dev.odradek.broker.request.group.ListGroupsHandler;
@@ -640,5 +641,44 @@ class GroupCoordinatorTest {
 
         assertThat(ErrorCode.of(queued.getFirst().getFirst().groups().getFirst().errorCode()))
                 .isEqualTo(ErrorCode.NOT_COORDINATOR);
+    }
+
+    @Test
+    void heartbeatJoinsWithValidRegularExpression() {
+        leadAll();
+
+        assertThat(joinWith("(?i)[t\\x{80}-\\x{FFFF}]").errorCode()).isZero();
+        assertThat(logOf("g").logEndOffset()).isPositive();
+    }
+
+    @Test
+    void heartbeatWithInvalidOrExpensiveExpressionNeverReachesItsShard() {
+        leadAll();
+
+        ConsumerGroupHeartbeatResponse invalid = joinWith("(");
+        ConsumerGroupHeartbeatResponse expensive = joinWith("\\pL|".repeat(8_191));
+
+        assertThat(List.of(invalid, expensive))
+                .extracting(response -> ErrorCode.of(response.errorCode()))
+                .containsOnly(ErrorCode.INVALID_REGULAR_EXPRESSION);
+        assertThat(invalid.errorMessage())
+                .isEqualTo(
+                        "SubscribedTopicRegex `(` is not a valid regular expression: missing"
+                                + " closing ).");
+        assertThat(expensive.errorMessage()).contains("too expensive").hasSizeLessThan(2_000);
+        assertThat(logOf("g").logEndOffset()).isZero();
+    }
+
+    private ConsumerGroupHeartbeatResponse joinWith(String regex) {
+        var patterns = new PatternSearches(tasks.pool("validation", 1), tasks, clock);
+        return connection.call(
+                new ConsumerGroupHeartbeatHandler(groups, patterns, List.of(), () -> true),
+                1,
+                new ConsumerGroupHeartbeatRequest()
+                        .groupId("g")
+                        .memberId("m")
+                        .rebalanceTimeoutMs(60_000)
+                        .subscribedTopicRegex(regex)
+                        .topicPartitions(List.of()));
     }
 }

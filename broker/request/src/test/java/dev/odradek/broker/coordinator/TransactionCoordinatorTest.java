@@ -103,6 +103,9 @@ class TransactionCoordinatorTest {
                     cluster);
     private final Map<Integer, MemoryLog> logs = new HashMap<>();
     private final InitProducerIdHandler init = new InitProducerIdHandler(producerIds, transactions);
+    private final ListTransactionsHandler list =
+            new ListTransactionsHandler(
+                    transactions, new PatternSearches(tasks.pool("search", 1), tasks, clock));
     private final AddPartitionsToTxnHandler add =
             new AddPartitionsToTxnHandler(
                     transactions,
@@ -253,14 +256,37 @@ class TransactionCoordinatorTest {
         assertThat(states("a", "b", "c", ""))
                 .containsExactly(
                         "Ongoing", "Empty", "TRANSACTIONAL_ID_NOT_FOUND", "INVALID_REQUEST");
-        assertThat(
-                        call(
-                                        new ListTransactionsHandler(transactions),
-                                        2,
-                                        new ListTransactionsRequest())
-                                .transactionStates())
+        assertThat(call(list, 2, new ListTransactionsRequest()).transactionStates())
                 .extracting(state -> state.transactionalId())
                 .containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    void listsTheIdsThatMatchAPatternInKafkasSyntax() {
+        String longId = "x".repeat(30_000);
+        List.of("a1", "a2", "b", longId).forEach(this::init);
+
+        assertThat(listed("(?P<name>a)[[:digit:]]")).containsExactlyInAnyOrder("a1", "a2");
+        assertThat(listed("a")).isEmpty();
+        assertThat(listed(longId + "|b")).containsExactlyInAnyOrder(longId, "b");
+        // A backtracking matcher needs 2^60 steps for this pattern, and reads no character.
+        assertThat(listed("(?:|)".repeat(60))).isEmpty();
+    }
+
+    @Test
+    void listRejectsInvalidOrTooExpensivePattern() {
+        for (String pattern : List.of("(", "(?=a)a", "\\pL|".repeat(8_000))) {
+            var request = new ListTransactionsRequest().transactionalIdPattern(pattern);
+
+            assertThat(ErrorCode.of(call(list, 2, request).errorCode()))
+                    .isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
+        }
+    }
+
+    private List<String> listed(String pattern) {
+        var response = call(list, 2, new ListTransactionsRequest().transactionalIdPattern(pattern));
+        assertThat(response.errorCode()).isZero();
+        return response.transactionStates().stream().map(each -> each.transactionalId()).toList();
     }
 
     @Test

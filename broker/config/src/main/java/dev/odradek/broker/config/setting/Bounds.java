@@ -1,5 +1,6 @@
 package dev.odradek.broker.config.setting;
 
+import dev.odradek.base.text.LinearPattern;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -226,12 +227,20 @@ public sealed interface Bounds {
         @Override
         public boolean accepts(Object value) {
             // The default is empty, so the library is not loaded at startup.
-            return value.equals("") || LinearPattern.compile(value.toString()).isPresent();
+            if (value.equals("")) {
+                return true;
+            }
+            try {
+                LinearPattern.compile(value.toString());
+                return true;
+            } catch (LinearPattern.RejectedException _) {
+                return false;
+            }
         }
 
         @Override
         public String rule() {
-            return "a regular expression in RE2 syntax without large nested repetitions";
+            return "a regular expression in RE2 syntax of moderate size";
         }
 
         /// The patterns select topics, whose names have no commas.

@@ -1,9 +1,7 @@
 package dev.odradek.broker.console.records;
 
-import com.google.re2j.Matcher;
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
-import dev.odradek.broker.config.setting.LinearPattern;
+import dev.odradek.base.text.LinearPattern;
+import dev.odradek.base.text.MeteredText;
 import dev.odradek.broker.console.json.ConsoleException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -15,12 +13,10 @@ import java.util.List;
 /// Finds an RE2 pattern in data that is read as UTF-8. RE2 takes linear time, but a large pattern
 /// in a large batch can still take minutes, so matching has a deadline.
 final class PatternMatcher implements ByteMatcher {
-    private static final int READS_PER_DEADLINE_CHECK = 16 * 1024;
-
     private final CharsetDecoder decoder =
             StandardCharsets.UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);
-    private final Text text = new Text();
-    private final Matcher matcher;
+    private final MeteredText text = new MeteredText(this::checkDeadline);
+    private final LinearPattern pattern;
     private final Deadline deadline;
 
     /// See [RequiredTexts].
@@ -29,28 +25,21 @@ final class PatternMatcher implements ByteMatcher {
     private CharBuffer chars = CharBuffer.allocate(0);
     private ByteBuffer source = ByteBuffer.allocate(0);
 
-    /// @throws ConsoleException if the pattern is invalid
-    PatternMatcher(String pattern, boolean matchesCase, Deadline deadline) {
-        if (LinearPattern.isTooRepetitive(pattern)) {
-            throw ConsoleException.badRequest(
-                    "The pattern has too many nested repetitions; use * or + instead of counts");
-        }
+    /// @throws ConsoleException if the pattern is invalid or too expensive
+    PatternMatcher(String regex, boolean matchesCase, Deadline deadline) {
         try {
-            this.matcher =
-                    Pattern.compile(pattern, matchesCase ? 0 : Pattern.CASE_INSENSITIVE)
-                            .matcher("");
-        } catch (PatternSyntaxException e) {
-            throw ConsoleException.badRequest(
-                    "The pattern is not valid RE2 syntax: " + e.getDescription());
+            this.pattern = LinearPattern.compile(regex, !matchesCase);
+        } catch (LinearPattern.RejectedException e) {
+            throw rejection(e);
         }
         this.deadline = deadline;
         this.required =
-                RequiredTexts.of(pattern).stream()
+                RequiredTexts.of(regex).stream()
                         .map(each -> new TextMatcher(each, matchesCase))
                         .toList();
     }
 
-    /// @throws ConsoleException if the deadline has passed
+    /// @throws ConsoleException if the deadline has passed, or the pattern is too expensive
     @Override
     @SuppressWarnings({"ByteBufferBackingArray", "ReferenceEquality"}) // `source` wraps an array
     public boolean isFoundIn(byte[] bytes, int from, int until) {
@@ -65,7 +54,11 @@ final class PatternMatcher implements ByteMatcher {
         }
         decoder.reset().decode(source.limit(until).position(from), chars.clear(), true);
         chars.flip();
-        return matcher.reset(text).find();
+        try {
+            return pattern.isFoundIn(text.of(chars));
+        } catch (LinearPattern.RejectedException e) {
+            throw rejection(e);
+        }
     }
 
     private boolean mayMatch(byte[] bytes, int from, int until) {
@@ -77,33 +70,14 @@ final class PatternMatcher implements ByteMatcher {
         return required.isEmpty();
     }
 
-    /// The decoded data. The matcher reads every character through it, which is the only way to
-    /// interrupt the matcher.
-    private final class Text implements CharSequence {
-        private int reads;
-
-        @Override
-        public char charAt(int index) {
-            if (++reads % READS_PER_DEADLINE_CHECK == 0 && deadline.hasPassed()) {
-                throw ConsoleException.badRequest(
-                        "The pattern takes too long on these records; simplify it");
-            }
-            return chars.get(index);
+    private void checkDeadline() {
+        if (deadline.hasPassed()) {
+            throw ConsoleException.badRequest(
+                    "The pattern takes too long on these records; simplify it");
         }
+    }
 
-        @Override
-        public int length() {
-            return chars.limit();
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return chars.subSequence(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return chars.toString();
-        }
+    private static ConsoleException rejection(LinearPattern.RejectedException cause) {
+        return ConsoleException.badRequest("The RE2 pattern was rejected: " + cause.reason());
     }
 }

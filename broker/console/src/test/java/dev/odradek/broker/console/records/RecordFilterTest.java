@@ -122,11 +122,12 @@ class RecordFilterTest {
     @Test
     void rejectsInvalidInput() {
         Map.<Map<String, Object>, String>of(
-                        Map.of("text", "(", "regex", true), "not valid RE2 syntax",
+                        Map.of("text", "(", "regex", true),
+                                "RE2 pattern was rejected: missing closing )",
                         Map.of("text", "((a{1000}){1000}){1000}", "regex", true),
-                                "nested repetitions",
+                                "too many repetitions",
                         Map.of("text", "((a{1000})(?i){1000})(?i){1000}", "regex", true),
-                                "nested repetitions",
+                                "too many repetitions",
                         Map.of("text", "a", "in", "everything"), "in must be",
                         Map.of("text", "a".repeat(257)), "at most 256 characters")
                 .forEach((input, message) ->

@@ -2,8 +2,7 @@ package dev.odradek.broker.console.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
+import dev.odradek.base.text.LinearPattern;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -67,10 +66,10 @@ class RequiredTextsTest {
         int checked = 0;
         for (int i = 0; i < 50_000; i++) {
             String pattern = join(random, SYNTAX, random.nextInt(1, 8));
-            Pattern compiled;
+            LinearPattern compiled;
             try {
-                compiled = Pattern.compile(pattern);
-            } catch (PatternSyntaxException _) {
+                compiled = LinearPattern.compile(pattern);
+            } catch (LinearPattern.RejectedException _) {
                 continue;
             }
             List<String> texts = RequiredTexts.of(pattern);
@@ -78,9 +77,7 @@ class RequiredTextsTest {
                 String data = join(random, DATA, random.nextInt(8));
                 if (texts.stream().noneMatch(data::contains)) {
                     checked++;
-                    assertThat(compiled.matcher(data).find())
-                            .as("%s in %s", pattern, data)
-                            .isFalse();
+                    assertThat(compiled.isFoundIn(data)).as("%s in %s", pattern, data).isFalse();
                 }
             }
         }

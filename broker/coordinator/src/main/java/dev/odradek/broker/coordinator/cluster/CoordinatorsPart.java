@@ -21,6 +21,7 @@ import dev.odradek.broker.coordinator.InternalTopicCreation;
 import dev.odradek.broker.coordinator.LeaderEndOffsets;
 import dev.odradek.broker.coordinator.MarkerAppender;
 import dev.odradek.broker.coordinator.MarkerSender;
+import dev.odradek.broker.coordinator.PatternSearches;
 import dev.odradek.broker.coordinator.ShareCoordinator;
 import dev.odradek.broker.coordinator.ShareStateRoutes;
 import dev.odradek.broker.coordinator.ShareStateSender;
@@ -69,6 +70,7 @@ public final class CoordinatorsPart implements NodePart {
     private final ShareStates shareStates;
     private final GroupMeters groupMeters;
     private final MeasuredPool groupWorkers;
+    private final PatternSearches patterns;
     private final StreamsGroupSupport streams;
     private final List<Assignor> assignors;
     private final CoordinatorRuntime<GroupCoordinatorShard> groups;
@@ -120,6 +122,7 @@ public final class CoordinatorsPart implements NodePart {
         WorkerPool background = node.tasks().pool("group-coordinator-background", threads);
         this.groupMeters = new GroupMeters(node.clock());
         this.groupWorkers = new MeasuredPool(background, threads, node.clock());
+        this.patterns = new PatternSearches(groupWorkers, node.tasks(), node.clock());
         this.assignors = GroupCoordinator.assignors(config, policies.customAssignor());
         this.streams =
                 new StreamsGroupSupport(
@@ -194,7 +197,7 @@ public final class CoordinatorsPart implements NodePart {
                 cluster,
                 assignors,
                 policies.shareAssignor(),
-                groupWorkers,
+                patterns,
                 groupMeters);
     }
 
@@ -254,6 +257,10 @@ public final class CoordinatorsPart implements NodePart {
     /// Returns the client for the share coordinators, local or remote.
     public ShareStates shareStates() {
         return shareStates;
+    }
+
+    public PatternSearches patterns() {
+        return patterns;
     }
 
     /// Returns the assignors of consumer groups, the default first.
@@ -333,6 +340,7 @@ public final class CoordinatorsPart implements NodePart {
         shutdown.step("the transaction coordinator", transactions::close);
         shutdown.step("the group coordinator", groups::close);
         shutdown.step("the share coordinator", shares.runtime()::close);
+        patterns.close();
         groupWorkers.close(WorkerPool.CLOSE_TIMEOUT_MS);
         streams.close();
     }

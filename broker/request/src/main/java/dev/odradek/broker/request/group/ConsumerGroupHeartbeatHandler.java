@@ -1,6 +1,11 @@
 package dev.odradek.broker.request.group;
 
+import dev.odradek.base.text.LogText;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.coordinator.PatternSearches;
+import dev.odradek.broker.coordinator.PatternSearches.Aborted;
+import dev.odradek.broker.coordinator.PatternSearches.Found;
+import dev.odradek.broker.coordinator.PatternSearches.Rejected;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
@@ -19,14 +24,19 @@ import java.util.function.BooleanSupplier;
 public final class ConsumerGroupHeartbeatHandler
         implements RequestHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> {
     private final CoordinatorRuntime<?> groups;
+    private final PatternSearches patterns;
     private final List<Assignor> assignors;
     private final BooleanSupplier isEnabled;
 
     /// @param assignors the assignors that members may choose
     /// @param isEnabled whether consumer groups are currently enabled in the cluster
     public ConsumerGroupHeartbeatHandler(
-            CoordinatorRuntime<?> groups, List<Assignor> assignors, BooleanSupplier isEnabled) {
+            CoordinatorRuntime<?> groups,
+            PatternSearches patterns,
+            List<Assignor> assignors,
+            BooleanSupplier isEnabled) {
         this.groups = groups;
+        this.patterns = patterns;
         this.assignors = List.copyOf(assignors);
         this.isEnabled = isEnabled;
     }
@@ -34,6 +44,13 @@ public final class ConsumerGroupHeartbeatHandler
     @Override
     public Api<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> api() {
         return Apis.CONSUMER_GROUP_HEARTBEAT;
+    }
+
+    /// Holding the frame delays the connection's next request, which would otherwise overtake a
+    /// heartbeat while a worker validates its regular expression.
+    @Override
+    public boolean readsFrame() {
+        return true;
     }
 
     @Override
@@ -49,10 +66,42 @@ public final class ConsumerGroupHeartbeatHandler
                                         request,
                                         context.apiVersion(),
                                         ErrorCode.UNSUPPORTED_VERSION);
+        String regex = request.subscribedTopicRegex();
         if (rejection != null) {
             reply.send(rejection);
+        } else if (regex == null || regex.isEmpty() || request.memberEpoch() < 0) {
+            groups.submit(api(), context, request, reply::send);
         } else {
-            groups.submit(Apis.CONSUMER_GROUP_HEARTBEAT, context, request, reply::send);
+            submitIfValid(regex, context, request, reply);
         }
+    }
+
+    private void submitIfValid(
+            String regex,
+            RequestContext context,
+            ConsumerGroupHeartbeatRequest request,
+            Responder<ConsumerGroupHeartbeatResponse> reply) {
+        patterns.search(
+                regex,
+                List.of(),
+                result -> {
+                    switch (result) {
+                        case Found _ -> groups.submit(api(), context, request, reply::send);
+                        case Rejected(String reason) -> reply.send(invalid(regex, reason));
+                        case Aborted _ -> reply.send(error(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+                    }
+                });
+    }
+
+    /// A long expression is shortened, because the message could not hold it.
+    private static ConsumerGroupHeartbeatResponse invalid(String regex, String reason) {
+        return error(ErrorCode.INVALID_REGULAR_EXPRESSION)
+                .errorMessage(
+                        "SubscribedTopicRegex `%s` is not a valid regular expression: %s."
+                                .formatted(LogText.line(regex), reason));
+    }
+
+    private static ConsumerGroupHeartbeatResponse error(ErrorCode error) {
+        return new ConsumerGroupHeartbeatResponse().errorCode(error.code());
     }
 }

@@ -36,7 +36,10 @@ public record GroupHandlers(NodeContext node, CoordinatorsPart coordinators) imp
                 new LeaveGroupHandler(groups),
                 new DescribeGroupsHandler(groups),
                 new ConsumerGroupHeartbeatHandler(
-                        groups, coordinators.assignors(), hasConsumerGroups),
+                        groups,
+                        coordinators.patterns(),
+                        coordinators.assignors(),
+                        hasConsumerGroups),
                 new GroupDescribeHandler<>(groups, hasConsumerGroups, GroupDescribeApi.CONSUMER),
                 new StreamsGroupHeartbeatHandler(groups, hasStreamsGroups),
                 new CoordinatorHandler<>(

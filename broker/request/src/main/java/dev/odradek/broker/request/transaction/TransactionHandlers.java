@@ -35,6 +35,6 @@ public record TransactionHandlers(
                 new CoordinatorHandler<>(Apis.END_TXN, transactions),
                 new WriteTxnMarkersHandler(coordinators.markers(), timeoutMs),
                 new DescribeTransactionsHandler(transactions),
-                new ListTransactionsHandler(transactions));
+                new ListTransactionsHandler(transactions, coordinators.patterns()));
     }
 }

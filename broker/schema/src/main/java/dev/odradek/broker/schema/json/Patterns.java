@@ -1,10 +1,9 @@
 package dev.odradek.broker.schema.json;
 
 import dev.odradek.base.cache.BoundedCache;
-import dev.odradek.broker.config.setting.LinearPattern;
+import dev.odradek.base.text.LinearPattern;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// The regular expressions of schemas. They run in linear time, so one with lookaround or
@@ -25,7 +24,7 @@ final class Patterns {
     /// The characters of ECMA-262's `\s`, for use inside a character class.
     private static final String SPACES = "\\t-\\r\\p{Zs}\\x{2028}\\x{2029}\\x{FEFF}";
 
-    private static final BoundedCache<String, Optional<Predicate<String>>> COMPILED =
+    private static final BoundedCache<String, Optional<LinearPattern>> COMPILED =
             new BoundedCache<>(
                     Math.min(10L * SIZE_MAX, Runtime.getRuntime().maxMemory() / 32 / SIZE_BYTES));
 
@@ -39,18 +38,25 @@ final class Patterns {
     ///
     /// @param otherwise the result if the expression cannot be evaluated
     static boolean matches(String regex, String text, boolean otherwise) {
-        Optional<Predicate<String>> pattern = COMPILED.get(regex);
+        Optional<LinearPattern> pattern = COMPILED.get(regex);
         if (pattern == null) {
-            double size =
-                    LinearPattern.sizeOf(regex)
+            pattern = compile(regex);
+            long size =
+                    pattern.map(LinearPattern::size).orElse(regex.length())
                             + UNICODE_CLASS_SIZE * UNICODE_CLASS.matcher(regex).results().count();
-            pattern = size > SIZE_MAX ? Optional.empty() : LinearPattern.finder(translate(regex));
+            pattern = size > SIZE_MAX ? Optional.empty() : pattern;
             COMPILED.put(
-                    regex,
-                    pattern,
-                    ENTRY_SIZE + (pattern.isPresent() ? (long) size : regex.length()));
+                    regex, pattern, ENTRY_SIZE + (pattern.isPresent() ? size : regex.length()));
         }
-        return pattern.map(each -> each.test(text)).orElse(otherwise);
+        return pattern.map(each -> each.isFoundIn(text)).orElse(otherwise);
+    }
+
+    private static Optional<LinearPattern> compile(String regex) {
+        try {
+            return Optional.of(LinearPattern.compile(translate(regex)));
+        } catch (LinearPattern.RejectedException _) {
+            return Optional.empty();
+        }
     }
 
     /// Rewrites the escapes of ECMA-262 that RE2 lacks, or defines for ASCII only.

@@ -1,0 +1,96 @@
+package dev.odradek.base.text;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+
+/// A regular expression from a user, in RE2 syntax. No other class calls RE2/J, so that every
+/// compilation is bounded.
+///
+/// A compilation may still take about a second, and a match takes up to [#size] steps for each
+/// character. So neither may run on an event loop or a coordinator's queue for a client's pattern.
+/// [MeteredText] can interrupt a match.
+public final class LinearPattern {
+    /// A pattern of this size takes about 15 MB while it is used.
+    private static final int INSTRUCTIONS_MAX = 250_000;
+
+    /// Allows a list of topics of the 32 KB that a request can carry.
+    private static final int COMPILE_MICROS_MAX = 1_000_000;
+
+    /// Thrown for a pattern that is invalid or too expensive.
+    public static final class RejectedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        RejectedException(String reason) {
+            super(reason, null, false, false);
+        }
+
+        /// Returns a phrase for the author of the pattern.
+        public String reason() {
+            return String.valueOf(getMessage());
+        }
+    }
+
+    private final Pattern pattern;
+
+    private LinearPattern(Pattern pattern) {
+        this.pattern = pattern;
+    }
+
+    /// @throws RejectedException if the expression is invalid or too expensive
+    public static LinearPattern compile(String regex) {
+        return compile(regex, false);
+    }
+
+    /// @throws RejectedException if the expression is invalid or too expensive
+    public static LinearPattern compile(String regex, boolean ignoresCase) {
+        PatternCost cost = PatternCost.of(regex, ignoresCase);
+        if (cost.instructions() > INSTRUCTIONS_MAX) {
+            throw new RejectedException("too many repetitions; use * or + instead of counts");
+        }
+        if (cost.micros() > COMPILE_MICROS_MAX) {
+            throw new RejectedException(
+                    "too expensive to compile; shorten it, or use fewer Unicode classes and ranges");
+        }
+        try {
+            return new LinearPattern(
+                    Pattern.compile(regex, ignoresCase ? Pattern.CASE_INSENSITIVE : 0));
+        } catch (PatternSyntaxException e) {
+            throw new RejectedException(e.getDescription());
+        } catch (StackOverflowError _) {
+            throw new RejectedException("groups are nested too deeply");
+        }
+    }
+
+    /// Estimates the time that [#compile(String)] would take, in microseconds.
+    public static double compileCost(String regex) {
+        return PatternCost.of(regex, false).micros();
+    }
+
+    /// Returns the number of instructions. Each takes about 60 bytes during a match.
+    public int size() {
+        return pattern.programSize();
+    }
+
+    /// Whether the whole text matches.
+    ///
+    /// @throws RejectedException if the pattern needs more than the thread's stack
+    public boolean matches(CharSequence text) {
+        return run(text, true);
+    }
+
+    /// Whether a part of the text matches.
+    ///
+    /// @throws RejectedException if the pattern needs more than the thread's stack
+    public boolean isFoundIn(CharSequence text) {
+        return run(text, false);
+    }
+
+    private boolean run(CharSequence text, boolean isWhole) {
+        try {
+            return isWhole ? pattern.matcher(text).matches() : pattern.matcher(text).find();
+        } catch (StackOverflowError _) {
+            // RE2/J recurses over consecutive parts that can match the empty string.
+            throw new RejectedException("too many optional parts or alternatives");
+        }
+    }
+}
