@@ -83,15 +83,15 @@
     <snappy.version>1.1.10.13</snappy.version>
     <zstd.version>1.6.0-3</zstd.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <!-- Kafka's library, so that the coordinators of a mixed cluster accept the same patterns. PatternCost models its costs. -->
     <re2j.version>1.9</re2j.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <!-- Same version as Kafka, whose tools are on the test class path. -->
     <argparse4j.version>0.7.0</argparse4j.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- Same version as Kafka. -->
-    <log4j.version>2.25.5</log4j.version>
+    <!-- Same minor version as Kafka. -->
+    <log4j.version>2.25.6</log4j.version>
     <!-- Later versions in Maven Central can treat an object in a JSON response as an element (CVE-2026-22028). -->
     <preact.version>10.26.4</preact.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -100,14 +100,14 @@
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <!-- Before 3.6, Surefire loads test classes in Maven's own JVM, which may be older than they are. -->
     <surefire.version>3.6.1</surefire.version>
 
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- JVM options for tests. Add options here that tests need, or that keep JVM warnings out of the test output. -->

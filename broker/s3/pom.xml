@@ -12,7 +12,7 @@
   <name>Odradek broker/s3: the S3 client of tiered storage</name>
 
   <properties>
-    <aws.version>2.61.7</aws.version>
+    <aws.version>2.61.10</aws.version>
   </properties>
 
   <dependencies>

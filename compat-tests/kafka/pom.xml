@@ -9,7 +9,7 @@
   <version>unversioned</version>
   <packaging>pom</packaging>
   <properties>
-    <log4j.version>2.25.5</log4j.version>
+    <log4j.version>2.25.6</log4j.version>
     <scala.version>2.13</scala.version>
   </properties>
   <dependencies>

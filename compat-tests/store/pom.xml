@@ -59,7 +59,7 @@
       <dependencies>
         <dependency><groupId>io.aiven</groupId><artifactId>tiered-storage-for-apache-kafka-core</artifactId><version>1.0.0</version></dependency>
         <dependency>
-          <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>2.61.7</version>
+          <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>2.61.10</version>
           <exclusions>
             <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
             <!-- The plug-in logs through the broker's own copy. -->
