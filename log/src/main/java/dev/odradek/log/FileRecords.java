@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.base.disk.FileLease;
+import java.io.IOException;
 
 /// Records backed by a region of a file. Large regions go from the page cache to the socket with
 /// zero copy; small ones are read into the response. Data that is not in the page cache is loaded
@@ -19,4 +20,8 @@ public interface FileRecords extends ReleasableRecords {
     /// Must be called before uncommitted records are sent with zero copy, so that the log never
     /// overwrites their pages.
     default void onZeroCopy() {}
+
+    /// Reports that the file could not be read, so that its log directory fails as it does in any
+    /// other read. Blocking.
+    default void onDiskError(IOException error) {}
 }

@@ -192,7 +192,7 @@ final class LogReader {
                             offsets,
                             aborted,
                             reportedBytes,
-                            () -> watch.isTruncatedBelow(untilOffset));
+                            new LogSlice.Origin(state.health, watch, untilOffset));
                 }
             } finally {
                 if (!kept) {

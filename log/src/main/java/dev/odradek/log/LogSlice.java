@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The region of a segment file returned by a read. It consists of batches: the first may start
@@ -23,6 +22,11 @@ public final class LogSlice implements LogRead, FileRecords {
     /// The [#availableBytes] of a read that is too far behind the end of the log to count them.
     public static final int BACKLOG_BYTES = Integer.MAX_VALUE;
 
+    /// The log that a slice was read from.
+    ///
+    /// @param untilOffset the bound of the read
+    record Origin(LogHealth health, TruncationWatch watch, long untilOffset) {}
+
     private final @Nullable FileLease lease;
     private final int position;
     private final int sizeBytes;
@@ -31,7 +35,7 @@ public final class LogSlice implements LogRead, FileRecords {
     private final LogOffsets offsets;
     private final List<AbortedTransaction> abortedTransactions;
     private final int availableBytes;
-    private final BooleanSupplier isTruncated;
+    private final @Nullable Origin origin;
 
     LogSlice(
             @Nullable FileLease lease,
@@ -42,7 +46,7 @@ public final class LogSlice implements LogRead, FileRecords {
             LogOffsets offsets,
             List<AbortedTransaction> abortedTransactions,
             int availableBytes,
-            BooleanSupplier isTruncated) {
+            @Nullable Origin origin) {
         this.lease = lease;
         this.position = position;
         this.sizeBytes = sizeBytes;
@@ -51,17 +55,17 @@ public final class LogSlice implements LogRead, FileRecords {
         this.offsets = offsets;
         this.abortedTransactions = abortedTransactions;
         this.availableBytes = availableBytes;
-        this.isTruncated = isTruncated;
+        this.origin = origin;
     }
 
     static LogSlice empty(LogOffsets offsets, int availableBytes) {
         return new LogSlice(
-                null, 0, 0, UNKNOWN_OFFSET, null, offsets, List.of(), availableBytes, () -> false);
+                null, 0, 0, UNKNOWN_OFFSET, null, offsets, List.of(), availableBytes, null);
     }
 
     /// Returns the result of a read that has found no batch before its bound, `untilOffset`.
     static LogSlice gap(LogOffsets offsets, long untilOffset) {
-        return new LogSlice(null, 0, 0, untilOffset, null, offsets, List.of(), 0, () -> false);
+        return new LogSlice(null, 0, 0, untilOffset, null, offsets, List.of(), 0, null);
     }
 
     /// Whether the read began in an offset gap that reaches its bound.
@@ -115,7 +119,14 @@ public final class LogSlice implements LogRead, FileRecords {
 
     @Override
     public boolean isTruncated() {
-        return isTruncated.getAsBoolean();
+        return origin != null && origin.watch().isTruncatedBelow(origin.untilOffset());
+    }
+
+    @Override
+    public void onDiskError(IOException error) {
+        if (origin != null) {
+            var _ = origin.health().failedToRead("reading " + lease().file().path(), error);
+        }
     }
 
     @Override
@@ -163,7 +174,7 @@ public final class LogSlice implements LogRead, FileRecords {
                         offsets,
                         abortedTransactions,
                         availableBytes,
-                        isTruncated);
+                        origin);
     }
 
     /// Copies the slice to `target` at its writer index, and advances that index. Leaves the index

@@ -42,6 +42,21 @@ final class ReadErrorTest {
     }
 
     @Test
+    void diskErrorWhileASliceIsSentFailsDirectory() {
+        var disk = new SimDisk(new SplittableRandom(1), new SimClock(), MetadataOrder.JOURNALLED);
+        try (var node = new TestNode(Path.of("/data"), disk.mount())) {
+            PartitionLog log = node.start();
+            log.appendAsLeader(batch().of("a"), 0, AppendOrigin.CLIENT);
+            var slice = (LogSlice) log.read(0, 1000, ReadBound.LOG_END, true);
+
+            slice.onDiskError(new IOException("Input/output error"));
+            slice.release();
+
+            assertThat(log.io().health().failure()).contains("0.log", "Input/output error");
+        }
+    }
+
+    @Test
     void failedTimestampLookupReleasesSegment() throws IOException {
         var disk = new SimDisk(new SplittableRandom(1), new SimClock(), MetadataOrder.JOURNALLED);
         try (var node = new TestNode(Path.of("/data"), disk.mount())) {

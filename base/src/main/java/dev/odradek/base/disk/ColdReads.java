@@ -6,6 +6,7 @@ import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -121,16 +123,20 @@ public final class ColdReads implements AutoCloseable {
     ///
     /// @param lease a lease on a file in a partition directory; the caller holds it until the
     ///   callback runs
-    public void load(FileLease lease, long position, long sizeBytes, LoadCallback loaded) {
+    /// @param onDiskError called on the worker before `loaded`, if the disk has failed the read
+    public void load(
+            FileLease lease,
+            long position,
+            long sizeBytes,
+            Consumer<IOException> onDiskError,
+            LoadCallback loaded) {
         boolean accepted =
                 execute(
                         logDirectory(lease.file()),
                         () -> {
-                            IOException failure = null;
+                            IOException failure;
                             try {
-                                lease.file().load(position, Math.max(sizeBytes, LOAD_BYTES_MIN));
-                            } catch (IOException e) {
-                                failure = e;
+                                failure = loadNow(lease.file(), position, sizeBytes, onDiskError);
                             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
                                 // The waiting reader must be notified even after a bug.
                                 loaded.onLoaded(
@@ -142,6 +148,21 @@ public final class ColdReads implements AutoCloseable {
         if (!accepted) {
             loaded.onLoaded(
                     new IOException("Cannot read from disk because the node is shutting down"));
+        }
+    }
+
+    /// @return the failure, or null if the range is in memory
+    private static @Nullable IOException loadNow(
+            DiskFile file, long position, long sizeBytes, Consumer<IOException> onDiskError) {
+        try {
+            file.load(position, Math.max(sizeBytes, LOAD_BYTES_MIN));
+            return null;
+        } catch (ClosedChannelException e) {
+            // A shutdown has interrupted the read.
+            return e;
+        } catch (IOException e) {
+            onDiskError.accept(e);
+            return e;
         }
     }
 

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.TestClock;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ColdReadsTest {
@@ -45,6 +48,7 @@ class ColdReadsTest {
     private static final class ColdFile implements DiskFile {
         final List<Long> loads = new ArrayList<>();
         boolean broken;
+        @Nullable IOException failure;
 
         @Override
         public Path path() {
@@ -81,7 +85,10 @@ class ColdReadsTest {
         }
 
         @Override
-        public void load(long position, long sizeBytes) {
+        public void load(long position, long sizeBytes) throws IOException {
+            if (failure != null) {
+                throw failure;
+            }
             if (broken) {
                 throw new InternalError("a fault in a mapped file");
             }
@@ -138,10 +145,25 @@ class ColdReadsTest {
         assertThat(coldReads.isIdle()).isTrue();
     }
 
+    private void onDiskError(IOException error) {
+        done.add("disk error");
+    }
+
+    @Test
+    void reportsADiskErrorButNotAClosedFile() {
+        for (IOException failure : List.of(new ClosedChannelException(), new IOException("EIO"))) {
+            file.failure = failure;
+            coldReads.load(lease, 0, 1, this::onDiskError, _ -> done.add("failed"));
+            runAll();
+        }
+
+        assertThat(done).containsExactly("failed", "disk error", "failed");
+    }
+
     @Test
     void runsLoadsBeforePrefetches() {
         coldReads.prefetch(lease, 0);
-        coldReads.load(lease, 500, 10, _ -> done.add("loaded"));
+        coldReads.load(lease, 500, 10, this::onDiskError, _ -> done.add("loaded"));
 
         runAll();
 
@@ -173,7 +195,8 @@ class ColdReadsTest {
         coldReads.close();
 
         assertThat(coldReads.execute(DIRECTORY, () -> done.add("never"))).isFalse();
-        coldReads.load(lease, 0, 1, failure -> done.add(String.valueOf(failure)));
+        coldReads.load(
+                lease, 0, 1, this::onDiskError, failure -> done.add(String.valueOf(failure)));
         coldReads.prefetch(lease, 0);
 
         assertThat(done).hasSize(1).first().asString().contains("the node is shutting down");
@@ -182,7 +205,8 @@ class ColdReadsTest {
     @Test
     void notifiesCallbackWhenLoadThrowsError() {
         file.broken = true;
-        coldReads.load(lease, 0, 1, failure -> done.add(String.valueOf(failure)));
+        coldReads.load(
+                lease, 0, 1, this::onDiskError, failure -> done.add(String.valueOf(failure)));
 
         assertThatThrownBy(this::runAll).isInstanceOf(InternalError.class);
 

@@ -89,6 +89,7 @@ final class LocalCall<R extends Message> implements ResponseSlot {
                         records.lease(),
                         records.position(),
                         records.sizeBytes(),
+                        records::onDiskError,
                         _ -> respondWhenLoaded(outgoing, remaining));
                 return;
             }

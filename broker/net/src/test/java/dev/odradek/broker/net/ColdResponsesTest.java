@@ -40,6 +40,7 @@ class ColdResponsesTest {
             new SimDisk(new Random(1), new SimClock(), MetadataOrder.JOURNALLED);
     private final HandleCache handles = new HandleCache(disk.mount(), 4);
     private final AtomicInteger held = new AtomicInteger();
+    private final AtomicInteger diskErrors = new AtomicInteger();
     private final byte[] content = new byte[FILE_BYTES];
     private final TestNode node =
             new TestNode(
@@ -76,7 +77,9 @@ class ColdResponsesTest {
             held.incrementAndGet();
             var partition =
                     new FetchResponse.PartitionData()
-                            .records(new TrackedFileRecords(lease, position, sizeBytes, held));
+                            .records(
+                                    new TrackedFileRecords(
+                                            lease, position, sizeBytes, held, diskErrors));
             var topic = new FetchResponse.FetchableTopicResponse().topic("t");
             topic.partitions().add(partition);
             var response = new FetchResponse();
@@ -88,11 +91,20 @@ class ColdResponsesTest {
     }
 
     private record TrackedFileRecords(
-            FileLease lease, int position, int sizeBytes, AtomicInteger held)
+            FileLease lease,
+            int position,
+            int sizeBytes,
+            AtomicInteger held,
+            AtomicInteger diskErrors)
             implements FileRecords {
         @Override
         public boolean isTruncated() {
             return false;
+        }
+
+        @Override
+        public void onDiskError(IOException error) {
+            diskErrors.incrementAndGet();
         }
 
         @Override
@@ -180,7 +192,7 @@ class ColdResponsesTest {
     }
 
     @Test
-    void diskErrorClosesOnlyAffectedConnection() throws IOException {
+    void diskErrorIsReportedToTheLogAndClosesOnlyAffectedConnection() throws IOException {
         RawClient other = node.client();
         disk.fail(DiskCall.READ, FILE::equals, 1, DiskError.INPUT_OUTPUT);
         RawClient client = node.client();
@@ -189,6 +201,7 @@ class ColdResponsesTest {
 
         assertThat(client.endsWithin(3_000_000)).isTrue();
         assertThat(node.closed(CloseReason.STORAGE)).isEqualTo(1);
+        assertThat(diskErrors).hasValue(1);
         other.send(Apis.FETCH, 12, 1, fetch(0, 100_000));
         assertArrives(other, 1, 0, 100_000);
     }

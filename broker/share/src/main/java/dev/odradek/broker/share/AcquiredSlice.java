@@ -3,6 +3,7 @@ package dev.odradek.broker.share;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.FileRecords;
 import dev.odradek.log.LogSlice;
+import java.io.IOException;
 
 /// The part of a log slice whose batches contain acquired records.
 ///
@@ -22,6 +23,11 @@ record AcquiredSlice(LogSlice slice, int skippedBytes, int sizeBytes) implements
     @Override
     public boolean isTruncated() {
         return slice.isTruncated();
+    }
+
+    @Override
+    public void onDiskError(IOException error) {
+        slice.onDiskError(error);
     }
 
     @Override

@@ -106,7 +106,7 @@ final class PlantedPipelineBugs {
                             .describedAs(
                                     "KAFKA-18723: a follower appends batches that replaced those of a response")
                             .plantedBy(
-                                    dropCall("log.LogSlice", "isTruncated", "getAsBoolean"),
+                                    dropCall("log.LogSlice", "isTruncated", "isTruncatedBelow"),
                                     dropCall("broker.replica.FetchedEpochs", "acceptable", "next"))
                             .foundBy(ReplicaContents.LOGS_MATCH, 50, LONG),
                     bug(119, "REQUESTS_BEHIND_HEAP_WAIT_DISCARDED")

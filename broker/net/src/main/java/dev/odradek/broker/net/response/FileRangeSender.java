@@ -51,6 +51,11 @@ public final class FileRangeSender {
         return records.lease();
     }
 
+    /// See [FileRecords#onDiskError]. Called on a worker thread.
+    void onDiskError(IOException error) {
+        records.onDiskError(error);
+    }
+
     /// Returns the file position of the next chunk.
     long nextPosition() {
         return nextPosition;

@@ -331,6 +331,7 @@ public final class ResponseStream implements ResponseQueue {
                 file.lease(),
                 from,
                 bytes,
+                file::onDiskError,
                 failure ->
                         loop.accept(() -> {
                             loading = false;

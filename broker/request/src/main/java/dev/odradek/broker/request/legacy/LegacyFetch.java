@@ -217,6 +217,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
                                 slice.lease(),
                                 slice.position(),
                                 slice.sizeBytes(),
+                                slice::onDiskError,
                                 failure -> onLoop(() -> onLoaded(index, slice, failure)));
                 return;
             }
