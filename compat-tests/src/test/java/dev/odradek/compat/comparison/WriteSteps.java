@@ -1,6 +1,7 @@
 package dev.odradek.compat.comparison;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -167,6 +168,12 @@ final class WriteSteps {
                     for (JsonNode result : response.findParents("logAppendTimeMs")) {
                         boolean isSet = result.path("logAppendTimeMs").asLong() >= 0;
                         ((ObjectNode) result).put("logAppendTimeMs", isSet);
+                    }
+                    // Kafka 4.4.0 lists all invalid records, and later releases the first three.
+                    for (JsonNode errors : response.findValues("recordErrors")) {
+                        while (errors.size() > 3) {
+                            ((ArrayNode) errors).remove(3);
+                        }
                     }
                 };
         boolean isAccepted =

@@ -49,8 +49,9 @@ public final class BatchValidator {
     /// Names an entry that a log adds to its own producer state. No cluster issues this ID.
     public static final long RESERVED_PRODUCER_ID = CopyWrite.PRODUCER_ID_MIN - 1;
 
-    /// The maximum number of record errors reported for one batch.
-    private static final int RECORD_ERRORS_MAX = 1000;
+    /// The maximum number of record errors reported for one batch, as in Kafka 4.4.1. An error is
+    /// far larger than a compressed record, and a request may have a batch for each partition.
+    private static final int RECORD_ERRORS_MAX = 3;
 
     private final RecordBatchView batch = new RecordBatchView();
     private final RecordCursor cursor = new RecordCursor(0);
@@ -230,9 +231,8 @@ public final class BatchValidator {
         Codec target = rules.targetCodec();
         boolean rebuilds = target != null && target.compression() != batch.compression();
         if (rebuilds || needsRecords(rules)) {
-            scanRecords(rules, nowMs);
-            if (!recordErrors.isEmpty()) {
-                return recordsRejected();
+            if (scanRecords(rules, nowMs) instanceof Rejected rejection) {
+                return rejection;
             }
         } else {
             maxTimestamp = batch.maxTimestamp();
@@ -283,7 +283,7 @@ public final class BatchValidator {
         }
     }
 
-    private void scanRecords(ValidationRules rules, long nowMs) {
+    private @Nullable Rejected scanRecords(ValidationRules rules, long nowMs) {
         maxTimestamp = NO_TIMESTAMP;
         maxTimestampOffsetDelta = 0;
         hasInvalidTimestamp = false;
@@ -293,9 +293,7 @@ public final class BatchValidator {
         cursor.openSkipping(batch, rules);
         for (int index = 0; cursor.next(); index++) {
             if (cursor.offsetDelta() != index) {
-                throw new MalformedBatchException(
-                        cursor.position(),
-                        "record " + index + " has unexpected offset delta " + cursor.offsetDelta());
+                return wrongOffsetDelta(index);
             }
             if (cursor.hasInvalidNullSize()) {
                 throw new MalformedBatchException(
@@ -304,21 +302,33 @@ public final class BatchValidator {
             }
             long timestamp = baseTimestamp + cursor.timestampDelta();
             if (rules.compacted() && !cursor.hasKey()) {
-                addRecordError(index, "a record for a compacted topic must have a key");
+                if (hasRoomForError()) {
+                    addRecordError(index, "a record for a compacted topic must have a key");
+                }
             } else if (createTime && isOutOfBounds(timestamp, rules, nowMs)) {
                 hasInvalidTimestamp = true;
-                addRecordError(
-                        index,
-                        "timestamp "
-                                + timestamp
-                                + " is out of range; "
-                                + TimestampRange.accepted(rules, nowMs).hint());
+                if (hasRoomForError()) {
+                    String hint = TimestampRange.accepted(rules, nowMs).hint();
+                    addRecordError(index, "timestamp " + timestamp + " is out of range; " + hint);
+                }
             }
             if (timestamp > maxTimestamp) {
                 maxTimestamp = timestamp;
                 maxTimestampOffsetDelta = index;
             }
         }
+        return recordErrors.isEmpty() ? null : recordsRejected();
+    }
+
+    private Rejected wrongOffsetDelta(int index) {
+        String message =
+                "record %d has offset delta %d; the offsets in a batch must be consecutive"
+                        .formatted(index, cursor.offsetDelta());
+        return new Rejected(
+                ErrorCode.INVALID_RECORD,
+                message,
+                List.of(new RecordError(index, message)),
+                Fault.WRONG_OFFSET_OR_SEQUENCE);
     }
 
     // The arithmetic overflows as Kafka's does, so that extreme timestamps get the same result.
@@ -330,13 +340,15 @@ public final class BatchValidator {
         return ageMs > rules.timestampBeforeMaxMs() || -ageMs > rules.timestampAfterMaxMs();
     }
 
+    private boolean hasRoomForError() {
+        return recordErrors.size() < RECORD_ERRORS_MAX;
+    }
+
     private void addRecordError(int index, String message) {
         if (recordErrors.isEmpty()) {
             recordErrors = new ArrayList<>();
         }
-        if (recordErrors.size() < RECORD_ERRORS_MAX) {
-            recordErrors.add(new RecordError(index, message));
-        }
+        recordErrors.add(new RecordError(index, message));
     }
 
     private Rejected recordsRejected() {

@@ -325,6 +325,23 @@ class BatchValidatorTest {
     }
 
     @Test
+    void reportsOnlyTheFirstThreeInvalidRecords() {
+        ByteBuf batch = Unpooled.buffer();
+        var builder = new RecordBatchBuilder(batch, Codec.NONE);
+        for (int i = 0; i < 10; i++) {
+            builder.append(0, i % 2 == 0 ? null : new byte[1], new byte[1]);
+        }
+        builder.finish();
+        ValidationRules rules = withTimestampBounds(withCompacted(RULES, true), 1_000, 1_000);
+
+        var rejected = (Rejected) validator.validate(batch, rules, nowMs);
+
+        assertThat(rejected.recordErrors())
+                .extracting(ValidationOutcome.RecordError::batchIndex)
+                .containsExactly(0, 1, 2);
+    }
+
+    @Test
     void nonConsecutiveOffsetsAreInvalid() {
         for (Compression compression : Compression.values()) {
             for (int delta : new int[] {9, -1, 1}) {
@@ -335,6 +352,12 @@ class BatchValidatorTest {
                 // unchanged.
                 boolean kafkaFails = compression != Compression.NONE;
                 expect(ErrorCode.INVALID_RECORD, batch, kafkaFails ? -1 : 0);
+                var rejected = (Rejected) validator.validate(batch, RULES, nowMs);
+                assertThat(rejected.fault())
+                        .isEqualTo(ValidationOutcome.Fault.WRONG_OFFSET_OR_SEQUENCE);
+                assertThat(rejected.recordErrors())
+                        .extracting(ValidationOutcome.RecordError::batchIndex)
+                        .containsExactly(0);
             }
         }
     }
