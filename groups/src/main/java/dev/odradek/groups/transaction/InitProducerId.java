@@ -64,6 +64,8 @@ final class InitProducerId {
         } else if (known.state().isPrepared()) {
             awaitCompletion(request, freshProducerId, future, result);
         } else if (isReplaced(request, known)) {
+            transactions.confirmRejection(
+                    transactionalId, request.producerId(), request.producerEpoch(), result);
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (known.state() == TransactionState.ONGOING) {
             CoordinatorMoment.TRANSACTION_FENCED.reach();

@@ -59,6 +59,17 @@ class TransactionRejectionTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"7, 4, 0", "6, 5, 0", "7, 6, 1", "8, 5, 1"})
+    void confirmsARejectedInitUnlessTheProducerWasReplaced(long id, int epoch, int writes) {
+        TransactionScenario scenario = loaded(TransactionState.ONGOING);
+
+        assertThat(TransactionScenario.error(scenario.sendInit(new Producer(id, epoch))))
+                .isEqualTo(ErrorCode.PRODUCER_FENCED);
+        assertThat(scenario.batches()).isEqualTo(writes);
+        assertThat(scenario.failover().state()).isEqualTo("Ongoing");
+    }
+
+    @ParameterizedTest
     @EnumSource
     void confirmsAnUnknownTransactionalIdWithATombstone(Request request) {
         var scenario = new TransactionScenario(2);
