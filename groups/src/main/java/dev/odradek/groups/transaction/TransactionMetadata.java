@@ -4,9 +4,11 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.RawTaggedField;
 import dev.odradek.wire.coordinator.TransactionLogKey;
 import dev.odradek.wire.coordinator.TransactionLogValue;
 import dev.odradek.wire.coordinator.TransactionLogValue.PartitionsSchema;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -33,6 +35,10 @@ final class TransactionMetadata {
 
     private static final int TAGGED_FIELDS_SINCE = 1;
     private static final long NOT_STARTED = -1;
+
+    /// The tag of `LastProducerEpoch`, which Kafka adds to the value after 4.4 (KAFKA-20357).
+    /// Earlier releases skip it.
+    private static final int LAST_PRODUCER_EPOCH_TAG = 4;
 
     private long producerId;
     private long previousProducerId = NO_PRODUCER_ID;
@@ -65,6 +71,7 @@ final class TransactionMetadata {
         read.updatedAtMs = value.transactionLastUpdateTimestampMs();
         read.timeoutMs = value.transactionTimeoutMs();
         read.producerEpoch = value.producerEpoch();
+        read.lastProducerEpoch = lastProducerEpochOf(value);
         read.clientVersion = value.clientTransactionVersion();
         read.state = state == null ? TransactionState.EMPTY : state;
         List<PartitionsSchema> topics = value.transactionPartitions();
@@ -77,6 +84,15 @@ final class TransactionMetadata {
             read.partitions = Collections.unmodifiableSet(partitions);
         }
         return read;
+    }
+
+    private static short lastProducerEpochOf(TransactionLogValue value) {
+        for (RawTaggedField field : value.unknownTaggedFields()) {
+            if (field.tag() == LAST_PRODUCER_EPOCH_TAG && field.data().length == Short.BYTES) {
+                return ByteBuffer.wrap(field.data()).getShort();
+            }
+        }
+        return NO_EPOCH;
     }
 
     /// @param transactionVersion the cluster's `transaction.version`, which determines the record
@@ -97,6 +113,11 @@ final class TransactionMetadata {
             value.previousProducerId(previousProducerId)
                     .nextProducerId(nextProducerId)
                     .clientTransactionVersion(clientVersion);
+            if (lastProducerEpoch != NO_EPOCH) {
+                byte[] epoch = ByteBuffer.allocate(Short.BYTES).putShort(lastProducerEpoch).array();
+                value.unknownTaggedFields(
+                        List.of(new RawTaggedField(LAST_PRODUCER_EPOCH_TAG, epoch)));
+            }
         }
         return CoordinatorRecord.of(key(transactionalId), value, isTagged ? 1 : 0);
     }
@@ -269,7 +290,8 @@ final class TransactionMetadata {
         return producerEpoch;
     }
 
-    /// Returns the previous epoch if it belonged to the same producer, otherwise -1. Not persisted.
+    /// Returns the previous epoch if it belonged to the same producer, otherwise -1. Persisted from
+    /// `transaction.version` 1 on.
     short lastProducerEpoch() {
         return lastProducerEpoch;
     }

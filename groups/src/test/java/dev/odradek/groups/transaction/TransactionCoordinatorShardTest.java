@@ -648,6 +648,21 @@ class TransactionCoordinatorShardTest {
         assertThat(complete.markers()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 0", "1, 32766", "2, 32766"})
+    void initCanBeRetriedAfterFailover(int transactionVersion, short epoch) {
+        var scenario = new TransactionScenario(transactionVersion);
+        Producer before = producerAtEpoch(scenario, epoch);
+        Producer bumped = producer(scenario.sendInit(before));
+
+        TransactionScenario next = scenario.failover();
+
+        assertThat(producer(next.sendInit(before))).isEqualTo(bumped);
+        next.init();
+        assertThat(error(next.failover().sendInit(before))).isEqualTo(ErrorCode.PRODUCER_FENCED);
+        assertThat(error(next.failover().sendInit(bumped))).isEqualTo(ErrorCode.PRODUCER_FENCED);
+    }
+
     // Timeouts and expiration.
 
     @ParameterizedTest

@@ -11,8 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.coordinator.transaction.TransactionLog;
 import org.apache.kafka.coordinator.transaction.TxnTransitMetadata;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 import org.apache.kafka.server.common.TransactionVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,8 +105,21 @@ class TransitionsAgreeWithKafkaTest {
         assertThat(record.key()).isEqualTo(TransactionLog.keyToBytes("x"));
         assertThat(record.value())
                 .as("seed %d, %s", seed, theirs)
-                .isEqualTo(TransactionLog.valueToBytes(theirs, version));
+                .isEqualTo(valueWithLastEpoch(theirs, version));
         assertThat(ours.lastProducerEpoch()).isEqualTo(theirs.lastProducerEpoch());
+    }
+
+    /// Returns Kafka's value with the field `LastProducerEpoch`, which Kafka 4.4 does not write.
+    private static byte[] valueWithLastEpoch(
+            TxnTransitMetadata theirs, TransactionVersion version) {
+        var bytes = ByteBuffer.wrap(TransactionLog.valueToBytes(theirs, version));
+        short valueVersion = bytes.getShort();
+        var value = new TransactionLogValue(new ByteBufferAccessor(bytes), valueVersion);
+        if (valueVersion >= 1 && theirs.lastProducerEpoch() != -1) {
+            byte[] epoch = ByteBuffer.allocate(2).putShort(theirs.lastProducerEpoch()).array();
+            value.unknownTaggedFields().add(new RawTaggedField(4, epoch));
+        }
+        return MessageUtil.toVersionPrefixedBytes(valueVersion, value);
     }
 
     @ParameterizedTest
