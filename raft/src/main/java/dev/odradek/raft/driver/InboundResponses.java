@@ -198,6 +198,9 @@ final class InboundResponses {
     }
 
     private static RaftEvent fromSnapshotResponse(Effect.Send send, FetchSnapshotResponse r) {
+        if (r.errorCode() == ErrorCode.UNKNOWN_SERVER_ERROR.code()) {
+            return snapshotNotFound(send);
+        }
         if (r.errorCode() != 0
                 || r.topics().isEmpty()
                 || r.topics().getFirst().partitions().isEmpty()) {
@@ -218,6 +221,21 @@ final class InboundResponses {
                 p.position(),
                 p.size(),
                 p.unalignedRecords());
+    }
+
+    /// Kafka 4.4 fails to serialize any partition error of FetchSnapshot, and sends a top-level
+    /// UNKNOWN_SERVER_ERROR instead (KAFKA-21908). Repeating the request would never end if the
+    /// snapshot was deleted, whereas the Fetch that follows this event reveals any cause.
+    private static RaftEvent snapshotNotFound(Effect.Send send) {
+        return new RaftEvent.SnapshotResponded(
+                send.to(),
+                send.number(),
+                ErrorCode.SNAPSHOT_NOT_FOUND,
+                new RaftEvent.LeaderHint(-1, -1, List.of()),
+                new OffsetAndEpoch(0, 0),
+                0,
+                0,
+                BufferedRecords.EMPTY);
     }
 
     private static RaftEvent fromVersionsResponse(Effect.Send send, ApiVersionsResponse r) {

@@ -18,6 +18,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.message.BeginQuorumEpochResponse;
+import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchSnapshotResponse;
 import dev.odradek.wire.record.RecordBatchBuilder;
@@ -200,6 +201,21 @@ class QuorumFollowerTest {
         offerSnapshot(SNAPSHOT);
         respondWithSnapshot(ErrorCode.NONE, validSnapshot());
 
+        assertThat(node.store.snapshots()).containsExactly(SNAPSHOT);
+    }
+
+    @Test
+    void fetchesAgainAfterKafkaFailsToReportADeletedSnapshot() throws IOException {
+        start();
+        offerSnapshot(new OffsetAndEpoch(5, 5));
+
+        node.respond(
+                2, new FetchSnapshotResponse().errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code()));
+        node.tasks.runForMs(20);
+
+        assertThat(node.lastRequestTo(2)).isInstanceOf(FetchRequest.class);
+        offerSnapshot(SNAPSHOT);
+        respondWithSnapshot(ErrorCode.NONE, validSnapshot());
         assertThat(node.store.snapshots()).containsExactly(SNAPSHOT);
     }
 

@@ -52,6 +52,7 @@ final class ScriptedQuorum {
 
     // The callback of the latest request to each node.
     private final Map<Integer, Consumer<QuorumPeers.Outcome>> awaited = new HashMap<>();
+    private final Map<Integer, Message> lastRequests = new HashMap<>();
 
     interface Handler<Q, R> {
         void handle(Q request, RequestOrigin origin, Consumer<R> onDone);
@@ -92,7 +93,10 @@ final class ScriptedQuorum {
                         clock,
                         tasks,
                         store,
-                        (to, _, _, onDone) -> awaited.put(to, onDone),
+                        (to, _, request, onDone) -> {
+                            lastRequests.put(to, request);
+                            awaited.put(to, onDone);
+                        },
                         new SplittableRandom(3),
                         failures::add);
         quorum.register(recorder);
@@ -107,6 +111,10 @@ final class ScriptedQuorum {
         handler.handle(request, ORIGIN, responses::add);
         tasks.runDue();
         return responses;
+    }
+
+    Message lastRequestTo(int node) {
+        return requireNonNull(lastRequests.get(node));
     }
 
     /// Completes the latest request to a node.
