@@ -5,6 +5,9 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.VoteResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +17,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Logs one warning each time the quorum has had no leader for a while. The warning lists the
-/// voters that are needed for a majority, and the nodes that do not respond.
+/// voters that are needed for a majority, the nodes that do not respond, and those of another
+/// cluster.
 @OwnedBy("the quorum's queue")
 final class LeaderlessWarning {
     /// The time without a leader after which the warning is logged. It is longer than a normal
@@ -25,9 +29,10 @@ final class LeaderlessWarning {
     private final Supplier<VoterSet> voters;
     private final boolean isController;
     private final Consumer<String> warn;
-    // Display names of the unresponsive nodes, keyed by address because a bootstrap server may turn
-    // out to be a voter.
+    // Display names of nodes, keyed by address because a bootstrap server may turn out to be a
+    // voter.
     private final Map<String, String> unresponsive = new TreeMap<>();
+    private final Map<String, String> inOtherCluster = new TreeMap<>();
     private boolean isLeaderless;
     private long generation;
 
@@ -67,14 +72,30 @@ final class LeaderlessWarning {
     ///
     /// @param to the node ID; negative for a bootstrap server
     void recordOutcome(int to, List<QuorumEndpoint> endpoints, QuorumPeers.Outcome outcome) {
+        update(unresponsive, to, endpoints, outcome instanceof QuorumPeers.Outcome.Failed);
+        update(inOtherCluster, to, endpoints, rejectsClusterId(outcome));
+    }
+
+    private static void update(
+            Map<String, String> nodes, int id, List<QuorumEndpoint> endpoints, boolean isListed) {
         String address = address(endpoints);
-        if (!(outcome instanceof QuorumPeers.Outcome.Failed)) {
-            unresponsive.remove(address);
-        } else if (to >= 0) {
-            unresponsive.put(address, name(to, endpoints));
+        if (!isListed) {
+            nodes.remove(address);
+        } else if (id >= 0) {
+            nodes.put(address, name(id, endpoints));
         } else {
-            unresponsive.putIfAbsent(address, address);
+            nodes.putIfAbsent(address, address);
         }
+    }
+
+    /// A replica without a leader sends only Fetch and Vote.
+    private static boolean rejectsClusterId(QuorumPeers.Outcome outcome) {
+        short rejected = ErrorCode.INCONSISTENT_CLUSTER_ID.code();
+        return switch (outcome) {
+            case QuorumPeers.Outcome.Responded(FetchResponse r) -> r.errorCode() == rejected;
+            case QuorumPeers.Outcome.Responded(VoteResponse r) -> r.errorCode() == rejected;
+            default -> false;
+        };
     }
 
     private String line() {
@@ -92,6 +113,10 @@ final class LeaderlessWarning {
         }
         if (!unresponsive.isEmpty()) {
             line.append("; no response from ").append(String.join(", ", unresponsive.values()));
+        }
+        if (!inOtherCluster.isEmpty()) {
+            line.append("; the cluster.id in meta.properties differs from that of ");
+            line.append(String.join(", ", inOtherCluster.values()));
         }
         if (known.isEmpty() && isController) {
             line.append(". This controller knows no voters: if the quorum is static, set");

@@ -1,5 +1,7 @@
 package dev.odradek.raft.driver;
 
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.text.LogText;
 import dev.odradek.base.time.Clock;
 import dev.odradek.raft.core.Effect;
 import dev.odradek.raft.core.RaftCore;
@@ -28,11 +30,15 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// Handles requests from other nodes to the metadata quorum. The methods may be called from any
 /// thread. The response callback runs on the quorum's task queue, or on the calling thread if that
 /// queue is full or closed.
 public final class QuorumRequests {
+    private static final RateLimitedLog rejections =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(QuorumRequests.class));
+
     private final String clusterId;
     private final Clock clock;
     private final QuorumLoop loop;
@@ -210,6 +216,7 @@ public final class QuorumRequests {
         loop.offer(
                 () -> {
                     if (requestClusterId != null && !requestClusterId.equals(clusterId)) {
+                        logOtherCluster(requestClusterId);
                         onDone.accept(toError.apply(ErrorCode.INCONSISTENT_CLUSTER_ID));
                     } else if (!loop.handleRequest(
                             toEvent, result -> onDone.accept(toResponse.of(result)))) {
@@ -217,5 +224,11 @@ public final class QuorumRequests {
                     }
                 },
                 () -> onDone.accept(toError.apply(ErrorCode.BROKER_NOT_AVAILABLE)));
+    }
+
+    private void logOtherCluster(String requestClusterId) {
+        rejections.warn(() ->
+                "Rejected a quorum request for cluster ID %s, because this node belongs to cluster %s. The sender has another cluster's directory or controller addresses"
+                        .formatted(LogText.quoted(requestClusterId), clusterId));
     }
 }

@@ -6,6 +6,9 @@ import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.VoteResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -59,6 +62,27 @@ class LeaderlessWarningTest {
                 .containsExactly(
                         "No leader of the metadata quorum for 4 s: waiting for a controller to"
                                 + " respond; no response from 127.0.0.1:9002");
+    }
+
+    @Test
+    void listsNodesThatRejectTheClusterId() {
+        short error = ErrorCode.INCONSISTENT_CLUSTER_ID.code();
+        warning.begin();
+        warning.recordOutcome(
+                -2,
+                List.of(QuorumCluster.endpoint(2)),
+                new QuorumPeers.Outcome.Responded(new FetchResponse().errorCode(error)));
+        warning.recordOutcome(
+                3,
+                List.of(QuorumCluster.endpoint(3)),
+                new QuorumPeers.Outcome.Responded(new VoteResponse().errorCode(error)));
+
+        tasks.runForMs(LeaderlessWarning.DELAY_MS);
+
+        assertThat(lines)
+                .singleElement()
+                .asString()
+                .endsWith("differs from that of 127.0.0.1:9002, 3@127.0.0.1:9003");
     }
 
     @Test
