@@ -168,18 +168,22 @@ public final class RecordBatchBuilder implements AutoCloseable {
             @Nullable ByteBuf key,
             @Nullable ByteBuf value,
             List<RecordHeader> headers) {
-        int keySize = key == null ? -1 : key.readableBytes();
-        int valueSize = value == null ? -1 : value.readableBytes();
-        begin(offset, timestampMs, bodySizeBytes(keySize, valueSize, headers));
-        Varints.writeInt(records, keySize);
-        if (key != null) {
-            records.writeBytes(key, key.readerIndex(), keySize);
-        }
-        Varints.writeInt(records, valueSize);
-        if (value != null) {
-            records.writeBytes(value, value.readerIndex(), valueSize);
-        }
+        begin(offset, timestampMs, bodySizeBytes(sizeBytes(key), sizeBytes(value), headers));
+        writeField(key);
+        writeField(value);
         writeHeaders(headers);
+    }
+
+    /// Appends a record at the next offset.
+    public void append(
+            long timestampMs,
+            @Nullable ByteBuf key,
+            @Nullable ByteBuf value,
+            EncodedHeaders headers) {
+        begin(nextOffset(), timestampMs, bodySizeBytes(key, value, headers));
+        writeField(key);
+        writeField(value);
+        headers.writeTo(records);
     }
 
     /// Appends the current record of a cursor with its offset and timestamp. Key, value and headers
@@ -226,13 +230,24 @@ public final class RecordBatchBuilder implements AutoCloseable {
         maxTimestamp = Math.max(maxTimestamp, timestampMs);
     }
 
+    private static int sizeBytes(@Nullable ByteBuf field) {
+        return field == null ? -1 : field.readableBytes();
+    }
+
+    private static int keyAndValueBytes(int keySize, int valueSize) {
+        return Varints.sizeOfInt(keySize)
+                + Math.max(0, keySize)
+                + Varints.sizeOfInt(valueSize)
+                + Math.max(0, valueSize);
+    }
+
+    private static int bodySizeBytes(
+            @Nullable ByteBuf key, @Nullable ByteBuf value, EncodedHeaders headers) {
+        return keyAndValueBytes(sizeBytes(key), sizeBytes(value)) + headers.sizeBytes();
+    }
+
     private static int bodySizeBytes(int keySize, int valueSize, List<RecordHeader> headers) {
-        int size =
-                Varints.sizeOfInt(keySize)
-                        + Math.max(0, keySize)
-                        + Varints.sizeOfInt(valueSize)
-                        + Math.max(0, valueSize)
-                        + Varints.sizeOfInt(headers.size());
+        int size = keyAndValueBytes(keySize, valueSize) + Varints.sizeOfInt(headers.size());
         for (RecordHeader header : headers) {
             int headerKeySize = ByteBufUtil.utf8Bytes(header.key());
             byte @Nullable [] value = header.value();
@@ -244,6 +259,13 @@ public final class RecordBatchBuilder implements AutoCloseable {
                             + Math.max(0, headerValueSize);
         }
         return size;
+    }
+
+    private void writeField(@Nullable ByteBuf field) {
+        Varints.writeInt(records, sizeBytes(field));
+        if (field != null) {
+            records.writeBytes(field, field.readerIndex(), field.readableBytes());
+        }
     }
 
     private void writeHeaders(List<RecordHeader> headers) {
@@ -278,12 +300,26 @@ public final class RecordBatchBuilder implements AutoCloseable {
     /// @param keySizeBytes -1 for null
     /// @param valueSizeBytes -1 for null
     public int estimatedSizeBytesWith(long timestampMs, int keySizeBytes, int valueSizeBytes) {
+        return estimatedSizeBytesWith(
+                timestampMs, bodySizeBytes(keySizeBytes, valueSizeBytes, List.of()));
+    }
+
+    /// Returns [#estimatedSizeBytes()] as it would be after this record.
+    public int estimatedSizeBytesWith(
+            long timestampMs,
+            @Nullable ByteBuf key,
+            @Nullable ByteBuf value,
+            EncodedHeaders headers) {
+        return estimatedSizeBytesWith(timestampMs, bodySizeBytes(key, value, headers));
+    }
+
+    private int estimatedSizeBytesWith(long timestampMs, int bodySize) {
         long timestampDelta = baseTimestampKnown ? timestampMs - baseTimestamp : 0;
         int sizeBytes =
                 1
                         + Varints.sizeOfLong(timestampDelta)
                         + Varints.sizeOfInt(lastOffsetDelta + 1)
-                        + bodySizeBytes(keySizeBytes, valueSizeBytes, List.of());
+                        + bodySize;
         return estimatedSizeBytes() + Varints.sizeOfInt(sizeBytes) + sizeBytes;
     }
 

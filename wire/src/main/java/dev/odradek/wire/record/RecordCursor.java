@@ -211,8 +211,7 @@ public final class RecordCursor implements AutoCloseable {
             parseAcross(position() + length);
         }
         recordEndAt = next;
-        headerIndex = 0;
-        nextHeaderAt = headersAt;
+        rewindHeaders();
         index++;
         return true;
     }
@@ -465,6 +464,12 @@ public final class RecordCursor implements AutoCloseable {
         next = savedNext;
         headerIndex++;
         return true;
+    }
+
+    /// Positions the cursor before the first header of the current record.
+    public void rewindHeaders() {
+        headerIndex = 0;
+        nextHeaderAt = headersAt;
     }
 
     /// Key of the current header.

@@ -7,7 +7,7 @@ import java.util.Map;
 /// The effective dead-letter settings of a share group. Source: KIP-1191.
 ///
 /// @param topic the name of the dead-letter topic; empty if the group has none
-/// @param copiesRecords whether dead-letter records carry the original key and value
+/// @param copiesRecords whether dead-letter records carry the original key, value and headers
 /// @param topicPrefix the text with which `topic` must begin
 /// @param createsTopic whether the broker creates `topic` if it is missing
 public record DeadLetterConfig(

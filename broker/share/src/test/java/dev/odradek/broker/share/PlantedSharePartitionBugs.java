@@ -138,7 +138,7 @@ public final class PlantedSharePartitionBugs {
                             .foundBy(DeadLetterChainSchedule.NO_LOOP, 1, BUILD),
                     bug(46, "DEAD_LETTER_TRAIL_LOST")
                             .describedAs("records circle through three or more dead-letter topics")
-                            .plantedBy(dropCall(FILLER, "add", "addAll"))
+                            .plantedBy(dropCall(FILLER, "append", "addTo"))
                             .foundBy(DeadLetterChainSchedule.NO_LOOP, 8, BUILD));
 
     /// Replaces [DeadLetterTopics#produce] and reports every result as a success.

@@ -1,42 +1,33 @@
 package dev.odradek.broker.share.deadletter;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.odradek.log.LogFailureException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordCursor;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// A record batch for a dead-letter topic: uncompressed, without a producer ID, and with one record
 /// for each of the first `offsetCount` offsets that it was built from, except for gaps and loops.
 ///
 /// @param recordCount 0 if those offsets are all skipped; otherwise the first offset has a record
-/// @param hasCopies whether any record has the key or value of its original
+/// @param copied the most that any record has of its original
 /// @param loopCount the records that were skipped because they have been in the topic before
 record DeadLetterBatch(
-        ByteBuf bytes, long offsetCount, int recordCount, boolean hasCopies, long loopCount) {
+        ByteBuf bytes, long offsetCount, int recordCount, DeadLetterCopy copied, long loopCount) {
     /// The size up to which a batch is filled, even if the topic allows larger ones.
     static final int TARGET_BYTES = 1024 * 1024;
 
-    static final String HEADER_PREFIX = "__dlq.errors.";
-
-    /// An upper bound on the bytes that a header adds to a record besides its key and value.
-    private static final int HEADER_OVERHEAD_BYTES = 6;
-
     /// @param bytesMax the topic's `max.message.bytes`; the first record is included regardless
-    /// @param copiesRecords whether to include the keys and values of the originals
+    /// @param copy the parts of the originals to include
     /// @param mayLoop whether the source is a dead-letter topic too. Elsewhere, dead-letter headers
     ///   mean that an application has resubmitted the record
     record Target(
-            String topic, int bytesMax, int recordsMax, boolean copiesRecords, boolean mayLoop) {}
+            String topic, int bytesMax, int recordsMax, DeadLetterCopy copy, boolean mayLoop) {}
 
     /// Builds a batch from as many of the offsets as fit, and at least one. Blocks on the disk.
     ///
@@ -62,7 +53,7 @@ record DeadLetterBatch(
                 builder.finish();
             }
             return new DeadLetterBatch(
-                    bytes, filler.offsetCount, recordCount, filler.hasCopies, filler.loopCount);
+                    bytes, filler.offsetCount, recordCount, filler.copied, filler.loopCount);
         }
     }
 
@@ -74,7 +65,7 @@ record DeadLetterBatch(
         private final long nowMs;
         long offsetCount;
         long loopCount;
-        boolean hasCopies;
+        DeadLetterCopy copied = DeadLetterCopy.NOTHING;
 
         Filler(
                 DeadLetterSource source,
@@ -112,8 +103,8 @@ record DeadLetterBatch(
                 }
                 trail = trailOf(offset);
             } catch (IOException | LogFailureException e) {
-                // Headers alone need not wait for a failing disk or store.
-                if (target.copiesRecords()
+                // A record without a copy need not wait for a failing disk or store.
+                if (target.copy() != DeadLetterCopy.NOTHING
                         || (e instanceof NotDownloadedException pending && !pending.hasFailed())) {
                     throw e;
                 }
@@ -125,20 +116,34 @@ record DeadLetterBatch(
             if (offsetCount > 0 && builder.recordCount() == 0) {
                 return false;
             }
-            RecordCursor original = target.copiesRecords() ? originals.find(offset) : null;
+            return append(range, offset, trail);
+        }
+
+        /// @return false if the record does not fit
+        private boolean append(DeadLetterRange range, long offset, DeadLetterTrail trail)
+                throws IOException {
+            RecordCursor original =
+                    target.copy() == DeadLetterCopy.NOTHING ? null : originals.find(offset);
             ByteBuf key = original == null ? null : original.key();
             ByteBuf value = original == null ? null : original.value();
-            var headers = new ArrayList<>(headers(source, range, offset));
-            headers.addAll(trail.headers());
-            long sizeBytes =
-                    builder.estimatedSizeBytesWith(nowMs, sizeBytes(key), sizeBytes(value))
-                            + sizeBytes(headers);
+            var headers = new EncodedHeaders();
+            if (original != null && target.copy() == DeadLetterCopy.WHOLE_RECORD) {
+                copyHeaders(original, headers);
+            }
+            boolean hasCopiedHeaders = !headers.isEmpty();
+            describeFailure(source, range, offset, headers);
+            trail.addTo(headers);
             if (builder.recordCount() > 0
-                    && sizeBytes > Math.min(target.bytesMax(), TARGET_BYTES)) {
+                    && builder.estimatedSizeBytesWith(nowMs, key, value, headers)
+                            > Math.min(target.bytesMax(), TARGET_BYTES)) {
                 return false;
             }
-            builder.append(builder.nextOffset(), nowMs, key, value, headers);
-            hasCopies |= key != null || value != null;
+            builder.append(nowMs, key, value, headers);
+            if (hasCopiedHeaders) {
+                copied = DeadLetterCopy.WHOLE_RECORD;
+            } else if (key != null || value != null) {
+                copied = copied.max(DeadLetterCopy.KEY_AND_VALUE);
+            }
             return true;
         }
 
@@ -161,35 +166,23 @@ record DeadLetterBatch(
         }
     }
 
-    private static List<RecordHeader> headers(
-            DeadLetterSource source, DeadLetterRange range, long offset) {
-        TopicPartition partition = source.partition().topicPartition();
-        return List.of(
-                header("topic", partition.topic()),
-                header("partition", partition.partition()),
-                header("offset", offset),
-                header("group", source.groupId()),
-                header("delivery.count", range.deliveryCount()),
-                header("message", range.cause().message()));
-    }
-
-    private static RecordHeader header(String name, Object value) {
-        return new RecordHeader(HEADER_PREFIX + name, value.toString().getBytes(UTF_8));
-    }
-
-    private static int sizeBytes(@Nullable ByteBuf field) {
-        return field == null ? -1 : field.readableBytes();
-    }
-
-    private static long sizeBytes(List<RecordHeader> headers) {
-        long sizeBytes = 0;
-        for (RecordHeader header : headers) {
-            byte[] value = header.value();
-            sizeBytes +=
-                    HEADER_OVERHEAD_BYTES
-                            + header.key().length()
-                            + (value == null ? 0 : value.length);
+    private static void copyHeaders(RecordCursor original, EncodedHeaders headers) {
+        original.rewindHeaders();
+        while (original.nextHeader()) {
+            if (!DeadLetterHeader.isReserved(original.headerKey())) {
+                headers.addCurrent(original);
+            }
         }
-        return sizeBytes;
+    }
+
+    private static void describeFailure(
+            DeadLetterSource source, DeadLetterRange range, long offset, EncodedHeaders headers) {
+        TopicPartition partition = source.partition().topicPartition();
+        headers.add(DeadLetterHeader.TOPIC.key(), partition.topic());
+        headers.add(DeadLetterHeader.PARTITION.key(), String.valueOf(partition.partition()));
+        headers.add(DeadLetterHeader.OFFSET.key(), String.valueOf(offset));
+        headers.add(DeadLetterHeader.GROUP.key(), source.groupId());
+        headers.add(DeadLetterHeader.DELIVERY_COUNT.key(), String.valueOf(range.deliveryCount()));
+        headers.add(DeadLetterHeader.MESSAGE.key(), range.cause().message());
     }
 }

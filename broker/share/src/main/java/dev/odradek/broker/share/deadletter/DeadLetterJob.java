@@ -58,9 +58,9 @@ final class DeadLetterJob {
     /// Halved whenever the leader rejects a batch, to isolate the records that it objects to.
     private int recordsMax = Integer.MAX_VALUE;
 
-    /// Whether the next record is sent alone and without its key and value, because the topic does
-    /// not allow it with them.
-    private boolean omitsCopy;
+    /// The most that the topic may allow of the next record's original. Once it is lowered, that
+    /// record is sent alone.
+    private DeadLetterCopy copyMax = DeadLetterCopy.WHOLE_RECORD;
 
     /// Added to this broker's clock once the leader has rejected its time. Read by workers.
     private volatile long clockCorrectionMs;
@@ -136,8 +136,8 @@ final class DeadLetterJob {
                 new DeadLetterBatch.Target(
                         destination.partition().topic(),
                         destination.batchBytesMax(),
-                        omitsCopy ? 1 : recordsMax,
-                        destination.copiesRecords() && !omitsCopy,
+                        copyMax == DeadLetterCopy.WHOLE_RECORD ? recordsMax : 1,
+                        destination.copiesRecords() ? copyMax : DeadLetterCopy.NOTHING,
                         context.topics().isDeadLetterTopic(source.topic()));
         List<DeadLetterRange> ranges = List.copyOf(remaining);
         WorkerPool workers = source.partition().log().io().requests();
@@ -266,22 +266,28 @@ final class DeadLetterJob {
     private void onRejected(DeadLetterBatch batch, String problem) {
         if (batch.recordCount() > 1) {
             recordsMax = batch.recordCount() / 2;
-        } else if (batch.hasCopies()) {
-            omitsCopy = true;
-            long offset = remaining.getFirst().firstOffset();
-            context.log()
-                    .warn(
-                            "copy " + source.groupId(),
-                            () ->
-                                    ("Failed to copy offset %d of %s to the dead-letter topic. %s."
-                                                    + " Retrying without the key and value")
-                                            .formatted(offset, source, problem));
+        } else if (batch.copied() == DeadLetterCopy.WHOLE_RECORD) {
+            copyLess(DeadLetterCopy.KEY_AND_VALUE, "its headers", problem);
+        } else if (batch.copied() == DeadLetterCopy.KEY_AND_VALUE) {
+            copyLess(DeadLetterCopy.NOTHING, "its key, value and headers", problem);
         } else {
             giveUp(1, problem);
             return;
         }
         meters.failures().mark(1);
         attempt();
+    }
+
+    private void copyLess(DeadLetterCopy copy, String omitted, String problem) {
+        copyMax = copy;
+        long offset = remaining.getFirst().firstOffset();
+        context.log()
+                .warn(
+                        copy + " " + source.groupId(),
+                        () ->
+                                ("Failed to copy offset %d of %s to the dead-letter topic. %s."
+                                                + " Retrying without %s")
+                                        .formatted(offset, source, problem, omitted));
     }
 
     private void retry(String problem) {
@@ -311,7 +317,7 @@ final class DeadLetterJob {
 
     /// Removes and returns up to `count` records from the front.
     private List<DeadLetterRange> take(long count) {
-        omitsCopy = false;
+        copyMax = DeadLetterCopy.WHOLE_RECORD;
         var taken = new ArrayList<DeadLetterRange>();
         for (long left = count; left > 0 && !remaining.isEmpty(); ) {
             DeadLetterRange range = remaining.removeFirst();

@@ -17,7 +17,7 @@ import dev.odradek.wire.codec.Uuid;
 /// The destination of a share-partition's dead-letter records, or the reason why there is none.
 public sealed interface DeadLetterRoute {
     /// @param batchBytesMax the topic's `max.message.bytes`
-    /// @param copiesRecords whether the original keys and values are included
+    /// @param copiesRecords whether the original keys, values and headers are included
     record Destination(
             TopicPartition partition,
             Uuid topicId,

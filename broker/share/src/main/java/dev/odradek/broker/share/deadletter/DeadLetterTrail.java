@@ -1,10 +1,12 @@
 package dev.odradek.broker.share.deadletter;
 
+import static dev.odradek.broker.share.deadletter.DeadLetterHeader.EARLIER_TOPICS;
+import static dev.odradek.broker.share.deadletter.DeadLetterHeader.TOPIC;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.odradek.wire.TopicNames;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.RecordCursor;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,9 +20,6 @@ record DeadLetterTrail(List<String> topics) {
     /// The trail of a record that is not a dead-letter record.
     static final DeadLetterTrail NONE = new DeadLetterTrail(List.of());
 
-    private static final String LAST_TOPIC = DeadLetterBatch.HEADER_PREFIX + "topic";
-    private static final String EARLIER_TOPICS = DeadLetterBatch.HEADER_PREFIX + "earlier.topics";
-
     /// Bounds what a producer's own headers can add to a dead-letter record.
     private static final int TOPICS_MAX = 100;
 
@@ -30,7 +29,7 @@ record DeadLetterTrail(List<String> topics) {
         while (record.nextHeader()) {
             String key = record.headerKey();
             ByteBuf value = record.headerValue();
-            if (value != null && (key.equals(LAST_TOPIC) || key.equals(EARLIER_TOPICS))) {
+            if (value != null && (key.equals(TOPIC.key()) || key.equals(EARLIER_TOPICS.key()))) {
                 Arrays.stream(value.toString(UTF_8).split(",", TOPICS_MAX))
                         .filter(TopicNames::isLegal)
                         .limit(TOPICS_MAX - topics.size())
@@ -44,11 +43,10 @@ record DeadLetterTrail(List<String> topics) {
         return topics.contains(topic);
     }
 
-    /// Returns the header that passes the trail on, unless the trail is empty.
-    List<RecordHeader> headers() {
-        return topics.isEmpty()
-                ? List.of()
-                : List.of(
-                        new RecordHeader(EARLIER_TOPICS, String.join(",", topics).getBytes(UTF_8)));
+    /// Adds the header that passes the trail on, unless the trail is empty.
+    void addTo(EncodedHeaders headers) {
+        if (!topics.isEmpty()) {
+            headers.add(EARLIER_TOPICS.key(), String.join(",", topics));
+        }
     }
 }

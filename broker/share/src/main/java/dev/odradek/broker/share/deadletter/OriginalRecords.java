@@ -82,7 +82,7 @@ final class OriginalRecords implements AutoCloseable {
                     source.toString(),
                     () ->
                             ("Failed to decode the batch with offset %d of %s: %s. Its dead-letter"
-                                            + " records have no key and no value")
+                                            + " records have no copy of the original")
                                     .formatted(offset, source, e.getMessage()));
         }
         return cursorOffset == offset ? cursor : null;

@@ -4,7 +4,7 @@
 ///   DeadLetterWriter           limits the requests in flight to each broker
 ///     DeadLetterJob            the records of one share-partition, batch by batch, with retries
 ///       DeadLetterRoute        the destination, according to the metadata and the settings
-///       DeadLetterBatch        builds a batch; OriginalRecords reads the keys and values
+///       DeadLetterBatch        builds a batch; OriginalRecords reads the records to copy
 ///       DeadLetterTopics       creates the topic and produces to it
 /// ```
 ///

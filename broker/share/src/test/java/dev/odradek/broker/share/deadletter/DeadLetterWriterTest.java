@@ -4,6 +4,7 @@ import static dev.odradek.broker.share.deadletter.FakeDeadLetterTopics.destinati
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.fixture.CapturedLog;
@@ -13,6 +14,7 @@ import dev.odradek.broker.share.FakeRemoteReader;
 import dev.odradek.broker.share.deadletter.DeadLetterRange.Cause;
 import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics.Letter;
 import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.LogConfig;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.sim.Seeds;
@@ -27,12 +29,14 @@ import dev.odradek.wire.record.ControlRecords;
 import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -89,6 +93,26 @@ class DeadLetterWriterTest {
         return batch;
     }
 
+    /// Returns a batch of one record with the key "k".
+    ///
+    /// @param headers each as `key=value`, or as `key` for a null value
+    private static ByteBuf withHeaders(Compression compression, String value, String... headers) {
+        List<RecordHeader> parsed =
+                Arrays.stream(headers)
+                        .map(header -> header.split("=", 2))
+                        .map(parts ->
+                                new RecordHeader(
+                                        parts[0],
+                                        parts.length == 1 ? null : parts[1].getBytes(UTF_8)))
+                        .toList();
+        ByteBuf batch = Unpooled.buffer();
+        try (var builder = new RecordBatchBuilder(batch, Codec.of(compression))) {
+            builder.append(0, 1_000, "k".getBytes(UTF_8), value.getBytes(UTF_8), parsed);
+            builder.finish();
+        }
+        return batch;
+    }
+
     private void append(ByteBuf batch) {
         assertThat(partition.append(batch, AppendOrigin.CLIENT, true))
                 .isInstanceOf(AppendOutcome.Appended.class);
@@ -117,7 +141,8 @@ class DeadLetterWriterTest {
     @Test
     void writesOnlyHeadersByDefault() {
         topics.route = destination(1, 10_000, false);
-        append("a", "b", "c");
+        append("a", "b");
+        append(withHeaders(Compression.NONE, "c", "trace=1"));
 
         write(rejected(0, 0), new DeadLetterRange(2, 2, 5, Cause.DELIVERY_LIMIT));
 
@@ -159,6 +184,78 @@ class DeadLetterWriterTest {
         assertThat(topics.stored).extracting(Letter::key).containsOnly("k");
     }
 
+    @ParameterizedTest
+    @EnumSource(Compression.class)
+    void copiesHeadersInOrder(Compression compression) {
+        append(withHeaders(compression, "a", "z=1", "null", "empty=", "=no key", "z=2", "größe=é"));
+        append(batch(compression, "b"));
+
+        write(rejected(0, 1));
+
+        assertThat(topics.stored.getFirst().copiedHeaders())
+                .containsExactly("z=1", "null=null", "empty=", "=no key", "z=2", "größe=é");
+        assertThat(topics.stored.getLast().copiedHeaders()).isEmpty();
+    }
+
+    @Test
+    void replacesDeadLetterHeadersOfResubmittedRecord() {
+        append(withHeaders(Compression.NONE, "a", "trace=1", "__dlq.errors.custom=2"));
+        write(rejected(0, 0));
+        var resubmitted = new ArrayList<>(topics.stored.getFirst().allHeaders());
+        resubmitted.add("__dlq.errors.earlier.topics=dlq.other");
+        append(withHeaders(Compression.NONE, "a", resubmitted.toArray(String[]::new)));
+
+        write(new DeadLetterRange(1, 1, 5, Cause.DELIVERY_LIMIT));
+
+        assertThat(topics.stored.getLast().allHeaders())
+                .containsExactly(
+                        "trace=1",
+                        "__dlq.errors.custom=2",
+                        "__dlq.errors.topic=orders",
+                        "__dlq.errors.partition=0",
+                        "__dlq.errors.offset=1",
+                        "__dlq.errors.group=g",
+                        "__dlq.errors.delivery.count=5",
+                        "__dlq.errors.message=" + Cause.DELIVERY_LIMIT.message());
+    }
+
+    @Test
+    void keepsHeadersAndTrailOfRecordThatFailsInDeadLetterTopic() {
+        partition = logs.partition("dlq.first", 0, LogConfig.defaults());
+        List<Integer> replicas = List.of(TestLogs.BROKER);
+        partition.apply(TestLogs.registration(TestLogs.BROKER, 0, replicas, replicas));
+        append(withHeaders(Compression.GZIP, "a", "trace=1", "__dlq.errors.topic=orders"));
+
+        write(rejected(0, 0));
+
+        assertThat(topics.stored.getFirst().allHeaders())
+                .startsWith("trace=1", "__dlq.errors.topic=dlq.first")
+                .endsWith("__dlq.errors.earlier.topics=orders");
+    }
+
+    @Test
+    void omitsHeadersBeforeKeyAndValueToMeetSizeLimit() {
+        String large = "x".repeat(6_000);
+        append(withHeaders(Compression.NONE, "a", "trace=0"));
+        append(withHeaders(Compression.GZIP, large, "trace=" + large));
+        append(withHeaders(Compression.GZIP, large + large, "trace=2"));
+        append(withHeaders(Compression.NONE, "d", "trace=" + large));
+        append(withHeaders(Compression.NONE, "e", "trace=" + large));
+
+        write(rejected(0, 4));
+
+        assertThat(topics.stored)
+                .extracting(Letter::value, Letter::copiedHeaders)
+                .containsExactly(
+                        tuple("a", List.of("trace=0")),
+                        tuple(large, List.of()),
+                        tuple(null, List.of()),
+                        tuple("d", List.of("trace=" + large)),
+                        tuple("e", List.of("trace=" + large)));
+        assertThat(log.lines().getFirst()).contains("offset 1 of orders-0", "without its headers");
+        assertThat(completions).isOne();
+    }
+
     @Test
     void waitsForRemoteRecordsAndCopiesThem() {
         var remote = new FakeRemoteReader();
@@ -177,9 +274,10 @@ class DeadLetterWriterTest {
         tasks.runForMs(1_000);
         assertThat(log.lines()).isNotEmpty().allMatch(line -> line.contains("from remote storage"));
 
-        remote.arrive(batch(Compression.GZIP, "b"));
+        remote.arrive(withHeaders(Compression.GZIP, "b", "trace=1"));
         tasks.runForMs(10_000);
         assertThat(topics.stored).extracting(Letter::value).containsExactly("a", "b", "c");
+        assertThat(topics.stored.get(1).copiedHeaders()).containsExactly("trace=1");
         assertThat(remote.held).isZero();
     }
 

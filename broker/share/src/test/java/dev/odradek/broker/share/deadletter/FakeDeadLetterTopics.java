@@ -38,13 +38,23 @@ public final class FakeDeadLetterTopics implements DeadLetterTopics {
             };
 
     /// A record in the topic.
+    ///
+    /// @param headers the last value of each header that has one
+    /// @param allHeaders each header as `key=value`, in order
     public record Letter(
             @Nullable String key,
             @Nullable String value,
             Map<String, String> headers,
+            List<String> allHeaders,
             long timestampMs) {
         public String header(String name) {
             return Objects.requireNonNull(headers.get("__dlq.errors." + name));
+        }
+
+        /// Returns the headers before those that the broker adds.
+        public List<String> copiedHeaders() {
+            return allHeaders.subList(
+                    0, allHeaders.lastIndexOf("__dlq.errors.topic=" + header("topic")));
         }
 
         /// Returns the offset of the original.
@@ -107,15 +117,20 @@ public final class FakeDeadLetterTopics implements DeadLetterTopics {
             cursor.open(new RecordBatchView().wrap(batch, 0));
             while (cursor.next()) {
                 var headers = new LinkedHashMap<String, String>();
+                var allHeaders = new ArrayList<String>();
                 while (cursor.nextHeader()) {
-                    headers.put(
-                            cursor.headerKey(), Objects.requireNonNull(text(cursor.headerValue())));
+                    String value = text(cursor.headerValue());
+                    allHeaders.add(cursor.headerKey() + "=" + value);
+                    if (value != null) {
+                        headers.put(cursor.headerKey(), value);
+                    }
                 }
                 letters.add(
                         new Letter(
                                 text(cursor.key()),
                                 text(cursor.value()),
                                 headers,
+                                allHeaders,
                                 cursor.timestamp()));
             }
         }
