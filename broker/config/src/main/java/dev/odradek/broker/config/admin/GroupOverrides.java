@@ -12,6 +12,7 @@ import dev.odradek.broker.config.table.GroupSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.ShareGroupSettings;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
+import dev.odradek.wire.TopicNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -155,13 +156,18 @@ final class GroupOverrides {
                 GroupOverrideSettings.STREAMS_HEARTBEAT_INTERVAL_MS,
                 lines);
         lines.addAll(StreamsGroupChecks.conflicts(broker, values));
-        Setting<String> deadLetterTopic = GroupOverrideSettings.DLQ_TOPIC_NAME;
-        if (deadLetterTopic
-                .parse(values.getOrDefault(deadLetterTopic.name(), ""))
-                .startsWith("__")) {
-            lines.add(deadLetterTopic + ": DLQ topic name must not start with '__'");
-        }
+        checkDeadLetterTopic(values, lines);
         return lines;
+    }
+
+    private static void checkDeadLetterTopic(Map<String, String> values, List<String> lines) {
+        Setting<String> setting = GroupOverrideSettings.DLQ_TOPIC_NAME;
+        String name = setting.parse(values.getOrDefault(setting.name(), ""));
+        if (name.startsWith("__")) {
+            lines.add(setting + ": DLQ topic name must not start with '__'");
+        } else if (!name.isEmpty()) {
+            TopicNames.validationError(name).ifPresent(error -> lines.add(setting + ": " + error));
+        }
     }
 
     /// Returns the group's override, or else the broker's value.
