@@ -16,13 +16,16 @@ record Acknowledgement(long firstOffset, long lastOffset, List<Byte> types) {
         return types.get(types.size() == 1 ? 0 : (int) (offset - firstOffset));
     }
 
-    /// Returns the last offset of the run of `type` that starts at `offset`.
-    long lastOf(byte type, long offset) {
+    /// Returns the last offset of the run of equal types that starts at `offset`, or `limit` if
+    /// that is lower. Types beyond the limit are not read, so that a long run is scanned only once.
+    long lastOfRun(long offset, long limit) {
+        long end = Math.min(lastOffset, limit);
         if (types.size() == 1) {
-            return lastOffset;
+            return end;
         }
+        byte type = typeOf(offset);
         long last = offset;
-        while (last < lastOffset && typeOf(last + 1) == type) {
+        while (last < end && typeOf(last + 1) == type) {
             last++;
         }
         return last;

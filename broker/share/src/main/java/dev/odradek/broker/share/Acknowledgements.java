@@ -119,7 +119,8 @@ final class Acknowledgements {
         for (Acknowledgement each : batches) {
             long count = each.lastOffset() - each.firstOffset() + 1;
             int types = each.types().size();
-            if (count <= 0
+            if (each.lastOffset() < each.firstOffset()
+                    || count <= 0
                     || each.firstOffset() < before
                     || types == 0
                     || (types > 1 && types != count)) {

@@ -89,7 +89,7 @@ final class Settlement {
                 }
                 long first = Math.max(each.firstOffset, from);
                 byte type = acknowledgement.typeOf(first);
-                long last = Math.min(acknowledgement.lastOf(type, first), each.lastOffset);
+                long last = acknowledgement.lastOfRun(first, each.lastOffset);
                 if (type == Acknowledgement.RENEW && !config.renewsLocks()) {
                     return new Rejected(
                             ErrorCode.INVALID_RECORD_STATE,
