@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A request runs on the event loop that received it.
 public final class ShareFetchService {
+    private static final byte BATCH_OPTIMIZED = 0;
     private static final byte RECORD_LIMIT = 1;
 
     private final PartitionLookup lookup;
@@ -98,15 +99,15 @@ public final class ShareFetchService {
             Consumer<ShareFetchResponse> callback) {
         var acknowledgements = Acknowledgements.of(request);
         int epoch = request.shareSessionEpoch();
-        if ((request.isRenewAck() && wantsRecords(request))
-                || (epoch == ShareSessions.INITIAL_EPOCH && !acknowledgements.isEmpty())) {
-            callback.accept(failed(ErrorCode.INVALID_REQUEST));
+        if (validationError(request, acknowledgements) instanceof String message) {
+            callback.accept(failed(ErrorCode.INVALID_REQUEST).errorMessage(message));
             return;
         }
         List<PartitionId> requestedPartitions = requestedPartitions(request);
-        ShareSessions.Current session;
+        ShareSessions.Current state;
         if (epoch == ShareSessions.INITIAL_EPOCH) {
-            if (!open(client.connection(), groupId, memberId, requestedPartitions)) {
+            ShareSession opened = open(client.connection(), groupId, memberId, requestedPartitions);
+            if (opened == null) {
                 // Delay the error, or the client would retry immediately.
                 client.loop()
                         .schedule(
@@ -116,23 +117,27 @@ public final class ShareFetchService {
                                                 failed(ErrorCode.SHARE_SESSION_LIMIT_REACHED)));
                 return;
             }
-            session =
+            state =
                     new ShareSessions.Current(
-                            requestedPartitions, new HashSet<>(requestedPartitions));
+                            opened, requestedPartitions, new HashSet<>(requestedPartitions));
         } else {
             switch (sessions.use(
-                    groupId, memberId, epoch, requestedPartitions, forgotten(request))) {
+                    groupId,
+                    memberId,
+                    client.connection(),
+                    epoch,
+                    requestedPartitions,
+                    forgotten(request))) {
                 case ShareSessions.Rejected(ErrorCode error) -> {
                     callback.accept(failed(error));
                     return;
                 }
-                case ShareSessions.Current current -> session = current;
+                case ShareSessions.Current current -> state = current;
             }
         }
-        List<PartitionId> read = session.partitions();
+        List<PartitionId> read = state.partitions();
         var fetch =
-                new PendingResponse(
-                        client, groupId, memberId, epoch, session.unreported(), callback);
+                new PendingResponse(client, state.session(), epoch, state.unreported(), callback);
         Set<PartitionId> toAuthorize = new LinkedHashSet<>(read);
         toAuthorize.addAll(acknowledgements.partitions());
         TopicAccess.authorize(
@@ -150,6 +155,27 @@ public final class ShareFetchService {
                             });
                     fetch.start(request, read, access);
                 });
+    }
+
+    /// Returns the reason why a fetch is invalid, or null if it is valid.
+    private static @Nullable String validationError(
+            ShareFetchRequest request, Acknowledgements acknowledgements) {
+        byte mode = request.shareAcquireMode();
+        if (request.maxRecords() < 0) {
+            return "maxRecords is %d, but must be at least 0.".formatted(request.maxRecords());
+        }
+        if (mode != BATCH_OPTIMIZED && mode != RECORD_LIMIT) {
+            return "shareAcquireMode is %d, but must be 0 (batch_optimized) or 1 (record_limit)."
+                    .formatted(mode);
+        }
+        if (request.isRenewAck() && wantsRecords(request)) {
+            return "A fetch that renews locks must set maxBytes, minBytes, maxRecords and maxWaitMs to 0.";
+        }
+        if (request.shareSessionEpoch() == ShareSessions.INITIAL_EPOCH
+                && !acknowledgements.isEmpty()) {
+            return "A fetch that opens a share session cannot acknowledge records.";
+        }
+        return null;
     }
 
     /// Whether the request asks for records or for a wait. A fetch that renews locks must do
@@ -188,8 +214,7 @@ public final class ShareFetchService {
     /// Assembles the response to one fetch from the read and acknowledgement results.
     private final class PendingResponse {
         private final RequestContext client;
-        private final String groupId;
-        private final String memberId;
+        private final ShareSession session;
         private final int epoch;
         private final Set<PartitionId> unreported;
         private final Consumer<ShareFetchResponse> callback;
@@ -201,14 +226,12 @@ public final class ShareFetchService {
 
         PendingResponse(
                 RequestContext client,
-                String groupId,
-                String memberId,
+                ShareSession session,
                 int epoch,
                 Set<PartitionId> unreported,
                 Consumer<ShareFetchResponse> callback) {
             this.client = client;
-            this.groupId = groupId;
-            this.memberId = memberId;
+            this.session = session;
             this.epoch = epoch;
             this.unreported = unreported;
             this.callback = callback;
@@ -219,14 +242,15 @@ public final class ShareFetchService {
             // Do not open share-partitions if the connection has already closed. Its session has
             // ended, so nothing would ever close them.
             boolean isDisconnected = !client.connection().isOpen();
-            if (isDisconnected || read.isEmpty() || bytesMax <= 0 || request.maxRecords() <= 0) {
+            if (isDisconnected || read.isEmpty() || bytesMax <= 0 || request.maxRecords() == 0) {
                 onRead(List.of());
                 return;
             }
+            String groupId = session.groupId();
             var requested =
                     new ShareFetchInProgress.Limits(
                             groupId,
-                            memberId,
+                            session.memberId(),
                             new AcquireLimits(
                                     request.maxRecords(),
                                     request.batchSize(),
@@ -293,17 +317,13 @@ public final class ShareFetchService {
 
         private void onRead(List<SharePartitionRead> reads) {
             var partitions = new LinkedHashMap<PartitionId, PartitionData>();
-            boolean hasError = false;
             for (SharePartitionRead each : reads) {
                 PartitionData data = each.toResponse(unreported.contains(each.shared()));
                 if (data != null) {
                     partitions.put(each.shared(), data);
-                    hasError |= each.error() != ErrorCode.NONE;
                 }
             }
-            if (hasError || !unreported.isEmpty()) {
-                sessions.onReported(groupId, memberId, partitions);
-            }
+            sessions.onReported(session, partitions);
             found = partitions;
             if (cancelFetch != null) {
                 client.connection().removeCloseListener(cancelFetch);
@@ -324,9 +344,9 @@ public final class ShareFetchService {
             }
             ShareFetchResponse response =
                     ShareResponses.of(found, acknowledged)
-                            .acquisitionLockTimeoutMs(config(groupId).recordLockMs());
+                            .acquisitionLockTimeoutMs(config(session.groupId()).recordLockMs());
             if (epoch == ShareSessions.FINAL_EPOCH) {
-                close(groupId, memberId);
+                close(session);
             }
             callback.accept(response);
         }
@@ -377,17 +397,23 @@ public final class ShareFetchService {
             FetchAuthorization rights,
             Consumer<ShareAcknowledgeResponse> callback) {
         int epoch = request.shareSessionEpoch();
-        ErrorCode errorCode = ErrorCode.INVALID_SHARE_SESSION_EPOCH;
-        if (epoch != ShareSessions.INITIAL_EPOCH) {
-            errorCode =
-                    sessions.use(groupId, memberId, epoch, List.of(), List.of())
-                                    instanceof ShareSessions.Rejected(ErrorCode error)
-                            ? error
-                            : ErrorCode.NONE;
-        }
-        if (errorCode != ErrorCode.NONE) {
-            callback.accept(new ShareAcknowledgeResponse().errorCode(errorCode.code()));
-            return;
+        ShareSessions.Outcome outcome =
+                epoch == ShareSessions.INITIAL_EPOCH
+                        ? new ShareSessions.Rejected(ErrorCode.INVALID_SHARE_SESSION_EPOCH)
+                        : sessions.use(
+                                groupId,
+                                memberId,
+                                client.connection(),
+                                epoch,
+                                List.of(),
+                                List.of());
+        ShareSession session;
+        switch (outcome) {
+            case ShareSessions.Rejected(ErrorCode error) -> {
+                callback.accept(new ShareAcknowledgeResponse().errorCode(error.code()));
+                return;
+            }
+            case ShareSessions.Current current -> session = current.session();
         }
         var acknowledgements = Acknowledgements.of(request);
         TopicAccess.authorize(
@@ -402,7 +428,7 @@ public final class ShareFetchService {
                                 results -> {
                                     new ShareTraffic(lookup, access).acknowledged(results);
                                     if (epoch == ShareSessions.FINAL_EPOCH) {
-                                        close(groupId, memberId);
+                                        close(session);
                                     }
                                     callback.accept(
                                             ShareResponses.of(results)
@@ -445,32 +471,29 @@ public final class ShareFetchService {
                 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
-    /// @return false if the session limit is reached
-    private boolean open(
+    /// @return null if the session limit is reached
+    private @Nullable ShareSession open(
             ConnectionState connection,
             String groupId,
             String memberId,
             List<PartitionId> partitions) {
-        if (sessions.open(groupId, memberId, connection, partitions) == null) {
-            return false;
-        }
-        if (sessions.watch(connection)) {
+        ShareSession session = sessions.open(groupId, memberId, connection, partitions);
+        if (session != null && sessions.watch(connection)) {
             connection.whenClosed(() -> sessions.close(connection).forEach(this::onClosed));
         }
-        return true;
+        return session;
     }
 
-    private void close(String groupId, String memberId) {
-        ShareSession ended = sessions.close(groupId, memberId);
-        if (ended != null) {
-            onClosed(ended);
+    private void close(ShareSession session) {
+        if (sessions.close(session)) {
+            onClosed(session);
         }
     }
 
     /// Releases the member's acquired records to the other members.
     private void onClosed(ShareSession ended) {
         String groupId = ended.groupId();
-        for (PartitionId each : ended.partitions(0)) {
+        for (PartitionId each : ended.partitions()) {
             SharePartition partition = partitions.find(groupId, each.topicId(), each.partition());
             if (partition != null) {
                 partition.release(ended.memberId(), (_, _) -> {});

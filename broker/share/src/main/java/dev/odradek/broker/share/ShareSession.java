@@ -2,12 +2,14 @@ package dev.odradek.broker.share;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PartitionId;
-import java.util.ArrayList;
-import java.util.Collections;
+import dev.odradek.wire.message.ShareFetchResponse.PartitionData;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /// A share session: the partitions that a share group member fetches, retained between its
@@ -20,7 +22,8 @@ final class ShareSession {
     private final String groupId;
     private final String memberId;
     private final ConnectionState connection;
-    private final Set<PartitionId> partitions;
+    // In the order in which the next fetch reads them.
+    private final SequencedSet<PartitionId> partitions;
     private final Set<PartitionId> unreported;
     private int epoch = 1;
     private boolean isClosed;
@@ -45,7 +48,7 @@ final class ShareSession {
         return memberId;
     }
 
-    /// Returns the member's connection. The session ends when this connection closes.
+    /// Returns the only connection that may use the session. The session closes with it.
     ConnectionState connection() {
         return connection;
     }
@@ -84,8 +87,27 @@ final class ShareSession {
         return unreported.isEmpty() ? Set.of() : new HashSet<>(unreported);
     }
 
-    /// Records that a response includes a partition.
-    void onReported(PartitionId partition, boolean hasError) {
+    /// Records a fetch response. The partitions that it has records of are read last by the next
+    /// fetch, and the first of them, which had the whole record limit available, is read very last.
+    ///
+    /// @param reported in read order
+    void onReported(Map<PartitionId, PartitionData> reported) {
+        PartitionId firstServed = null;
+        for (var entry : reported.entrySet()) {
+            PartitionId partition = entry.getKey();
+            PartitionData data = entry.getValue();
+            onReported(partition, data.errorCode() != ErrorCode.NONE.code());
+            if (!isClosed && !data.acquiredRecords().isEmpty() && partitions.contains(partition)) {
+                partitions.addLast(partition);
+                firstServed = firstServed == null ? partition : firstServed;
+            }
+        }
+        if (firstServed != null) {
+            partitions.addLast(firstServed);
+        }
+    }
+
+    private void onReported(PartitionId partition, boolean hasError) {
         if (!hasError) {
             unreported.remove(partition);
         } else if (partitions.contains(partition)) {
@@ -114,13 +136,8 @@ final class ShareSession {
         return partitions.size();
     }
 
-    /// Returns the partitions rotated by `turn` positions, so that successive fetches start with
-    /// different partitions.
-    List<PartitionId> partitions(int turn) {
-        var ordered = new ArrayList<>(partitions);
-        if (turn > 0 && ordered.size() > 1) {
-            Collections.rotate(ordered, -(turn % ordered.size()));
-        }
-        return ordered;
+    /// Returns the partitions in read order.
+    List<PartitionId> partitions() {
+        return List.copyOf(partitions);
     }
 }

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /// A bounded cache of the share sessions on this broker. A request with epoch 0 opens a session.
 /// The session is closed by a request with epoch -1, when its connection closes, or when its member
-/// opens another session. Source: KIP-932, Kafka's ShareSessionCache.
+/// opens another session, as it does after reconnecting. Source: KIP-932, Kafka's
+/// ShareSessionCache.
 ///
 /// Thread-safe. Opening and closing a session take this object's monitor; a request within a
 /// session takes only the session's monitor.
@@ -47,7 +48,8 @@ final class ShareSessions {
 
     /// @param partitions the session's partitions, in read order
     /// @param unreported see [ShareSession#unreported]
-    record Current(List<PartitionId> partitions, Set<PartitionId> unreported) implements Outcome {}
+    record Current(ShareSession session, List<PartitionId> partitions, Set<PartitionId> unreported)
+            implements Outcome {}
 
     record Rejected(ErrorCode error) implements Outcome {}
 
@@ -101,20 +103,21 @@ final class ShareSessions {
         return session;
     }
 
-    /// Validates the epoch of a request against its session, and applies the added and forgotten
-    /// partitions.
+    /// Validates the connection and the epoch of a request against its session, and applies the
+    /// added and forgotten partitions.
     Outcome use(
             String groupId,
             String memberId,
+            ConnectionState connection,
             int epoch,
             List<PartitionId> added,
             List<PartitionId> forgotten) {
         ShareSession session = sessions.get(new Key(groupId, memberId));
-        if (session == null) {
+        if (session == null || !session.connection().equals(connection)) {
             return new Rejected(ErrorCode.SHARE_SESSION_NOT_FOUND);
         }
         if (epoch == FINAL_EPOCH) {
-            return new Current(List.of(), Set.of());
+            return new Current(session, List.of(), Set.of());
         }
         synchronized (session) {
             return advance(session, epoch, added, forgotten);
@@ -144,7 +147,7 @@ final class ShareSessions {
             heapBytes.addAndGet(session.heapBytes() - beforeBytes);
         }
         session.nextEpoch();
-        return new Current(session.partitions(epoch), session.unreported());
+        return new Current(session, session.partitions(), session.unreported());
     }
 
     /// Large sessions leave room for smaller ones: an addition may take half of what is free.
@@ -159,20 +162,23 @@ final class ShareSessions {
         return false;
     }
 
-    /// Records the partitions included in a fetch response.
-    void onReported(String groupId, String memberId, Map<PartitionId, PartitionData> partitions) {
-        ShareSession session = sessions.get(new Key(groupId, memberId));
-        if (session != null) {
-            synchronized (session) {
-                partitions.forEach((partition, data) ->
-                        session.onReported(partition, data.errorCode() != ErrorCode.NONE.code()));
-            }
+    /// See [ShareSession#onReported].
+    void onReported(ShareSession session, Map<PartitionId, PartitionData> partitions) {
+        synchronized (session) {
+            session.onReported(partitions);
         }
     }
 
-    /// Closes a member's session and returns it, or returns null if the member has none.
-    synchronized @Nullable ShareSession close(String groupId, String memberId) {
-        return remove(new Key(groupId, memberId));
+    /// Closes a session.
+    ///
+    /// @return false if it was already closed. A session that has replaced it stays open
+    synchronized boolean close(ShareSession session) {
+        var key = new Key(session.groupId(), session.memberId());
+        if (!session.equals(sessions.get(key))) {
+            return false;
+        }
+        remove(key);
+        return true;
     }
 
     /// Records that a connection has sessions.
@@ -189,12 +195,12 @@ final class ShareSessions {
                 sessions.values().stream()
                         .filter(session -> session.connection().equals(connection))
                         .toList();
-        ended.forEach(session -> remove(new Key(session.groupId(), session.memberId())));
+        ended.forEach(this::close);
         meters.evictedSessions().mark(ended.size());
         return ended;
     }
 
-    private @Nullable ShareSession remove(Key key) {
+    private void remove(Key key) {
         ShareSession removed = sessions.remove(key);
         if (removed != null) {
             synchronized (removed) {
@@ -206,7 +212,6 @@ final class ShareSessions {
                 meters.onLastSessionEnded(key.groupId());
             }
         }
-        return removed;
     }
 
     boolean hasMembers(String groupId) {

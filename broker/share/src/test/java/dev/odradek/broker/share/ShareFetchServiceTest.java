@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("NullAway.Init") // initialized in open()
 class ShareFetchServiceTest {
@@ -801,6 +802,78 @@ class ShareFetchServiceTest {
         tasks.runDue();
 
         assertThat(acquired(fetch.response())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, ShareSessions.FINAL_EPOCH})
+    void sessionCannotBeUsedFromAnotherConnection(int epoch) {
+        append(batch("a"));
+        ShareMember owner = member("m1");
+        complete(owner.fetch(fetchRequest(10, 500)));
+
+        var fetch = member("m1").atEpoch(epoch).fetch(fetchRequest(10, 0));
+        var foreign = member("m1").atEpoch(epoch).acknowledge(0, 0, Acknowledgement.REJECT);
+        tasks.runDue();
+        var own = owner.acknowledge(0, 0, ACCEPT);
+        tasks.runDue();
+
+        assertThat(List.of(fetch.response().errorCode(), foreign.response().errorCode()))
+                .containsOnly(ErrorCode.SHARE_SESSION_NOT_FOUND.code());
+        assertThat(error(own.response())).isEqualTo(ErrorCode.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void reconnectedMemberKeepsSessionAndRecordsWhenOldSessionCloses(boolean byRequest) {
+        append(batch("a", "b"));
+        ShareMember old = member("m1");
+        complete(old.fetch(fetchRequest(10, 500)));
+        holdsResponses = true;
+        if (byRequest) {
+            old.atEpoch(ShareSessions.FINAL_EPOCH).acknowledge(0, 0, ACCEPT);
+            tasks.runDue();
+        }
+        ShareMember reconnected = member("m1");
+        complete(reconnected.fetch(fetchRequest(0, 0)));
+
+        old.disconnect();
+        releaseResponses();
+        tasks.runDue();
+        var acknowledged = reconnected.acknowledge(1, 1, ACCEPT);
+        tasks.runDue();
+
+        assertThat(acknowledged.response().errorCode()).isZero();
+        assertThat(error(acknowledged.response())).isEqualTo(ErrorCode.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-1, 0, maxRecords is -1",
+        "1, 2, shareAcquireMode is 2",
+        "1, -1, shareAcquireMode is -1"
+    })
+    void rejectsInvalidFetchWithoutOpeningSession(int recordsMax, byte mode, String reason) {
+        var response =
+                complete(member("m1").fetch(fetchRequest(recordsMax, 0).shareAcquireMode(mode)));
+
+        assertThat(response.errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
+        assertThat(response.errorMessage()).startsWith(reason);
+        assertThat(service.sessions()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 5, INVALID_RECORD_STATE", "5, -9223372036854775808, INVALID_REQUEST"})
+    void rejectsAcknowledgementWhileNothingIsInFlight(long first, long last, ErrorCode expected) {
+        append(batch("a"));
+        ShareMember member = member("m1");
+        complete(member.fetch(fetchRequest(10, 500)));
+        member.acknowledge(0, 0, ACCEPT);
+        tasks.runDue();
+
+        var pending = member.acknowledge(first, last, ACCEPT);
+        tasks.runDue();
+
+        assertThat(error(pending.response())).isEqualTo(expected);
     }
 
     @Test

@@ -78,6 +78,12 @@ final class ShareMember {
         return this;
     }
 
+    /// Sets the session epoch of the next request.
+    ShareMember atEpoch(int next) {
+        epoch = next;
+        return this;
+    }
+
     String id() {
         return id;
     }
