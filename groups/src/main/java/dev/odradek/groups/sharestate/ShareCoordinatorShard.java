@@ -58,6 +58,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     /// @param stateEpochSeen the highest state epoch seen
     /// @param updateCount the number of updates counted toward `updatesPerSnapshot`; only a
     ///   snapshot written at that limit resets it
+    /// @param isCold whether the latest record is a cold snapshot
     /// @param neededFrom the log offset of the oldest record needed to rebuild this state, normally
     ///   the latest snapshot
     /// @param hasProgress whether a partition leader has changed the state since it was initialized
@@ -66,6 +67,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
             int leaderEpochSeen,
             int stateEpochSeen,
             int updateCount,
+            boolean isCold,
             long neededFrom,
             boolean hasProgress) {}
 
@@ -162,11 +164,9 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         }
         PartitionEntry before = entries.get(key);
         ShareState state = ShareState.of(snapshot);
+        boolean isCold = state.createdMs() != state.writtenMs();
         boolean hasProgress =
-                !state.batches().isEmpty()
-                        || (before != null
-                                && before.hasProgress()
-                                && before.state().stateEpoch() == state.stateEpoch());
+                !state.batches().isEmpty() || (before != null && showsProgress(before, state));
         entries.put(
                 key,
                 before == null
@@ -175,6 +175,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                                 state.leaderEpoch(),
                                 state.stateEpoch(),
                                 0,
+                                isCold,
                                 offset,
                                 hasProgress)
                         : new PartitionEntry(
@@ -187,8 +188,19 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                                 before.updateCount() >= settings.updatesPerSnapshot()
                                         ? 0
                                         : before.updateCount(),
+                                isCold,
                                 offset,
                                 hasProgress));
+    }
+
+    /// Returns whether a snapshot keeps or makes progress. Only a partition leader can have moved
+    /// the start offset of a state with a leader epoch, because an initialization stores none.
+    private static boolean showsProgress(PartitionEntry before, ShareState snapshot) {
+        ShareState previous = before.state();
+        return previous.stateEpoch() == snapshot.stateEpoch()
+                && (before.hasProgress()
+                        || (snapshot.hasLeaderEpoch()
+                                && snapshot.startOffset() > previous.startOffset()));
     }
 
     private void replayUpdate(SharePartitionKey key, ShareUpdateValue update, long offset) {
@@ -198,7 +210,13 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
             entries.put(
                     key,
                     new PartitionEntry(
-                            state, update.leaderEpoch(), Integer.MIN_VALUE, 1, offset, true));
+                            state,
+                            update.leaderEpoch(),
+                            Integer.MIN_VALUE,
+                            1,
+                            false,
+                            offset,
+                            true));
             return;
         }
         ShareState state = before.state().after(update);
@@ -209,6 +227,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                         Math.max(before.leaderEpochSeen(), update.leaderEpoch()),
                         before.stateEpochSeen(),
                         before.updateCount() + 1,
+                        false,
                         before.neededFrom(),
                         before.hasProgress()
                                 || !state.batches().isEmpty()
@@ -247,13 +266,10 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     }
 
     /// Writes cold snapshots, which repeat the unchanged state of idle share partitions so that
-    /// their old snapshots do not prevent pruning. Skipped if the latest snapshot of every share
+    /// their old snapshots do not prevent pruning. Skipped if the latest record of every share
     /// partition is already a cold snapshot.
     private void snapshotCold(CoordinatorResult result) {
-        boolean allCold =
-                entries.view().values().stream()
-                        .allMatch(each -> each.state().createdMs() != each.state().writtenMs());
-        if (allCold) {
+        if (entries.view().values().stream().allMatch(PartitionEntry::isCold)) {
             return;
         }
         result.allowSplit();

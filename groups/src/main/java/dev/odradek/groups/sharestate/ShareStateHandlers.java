@@ -300,15 +300,12 @@ final class ShareStateHandlers {
         return error == ErrorCode.NONE ? null : new Rejection(error, error.message());
     }
 
-    /// Rejects batches with an inverted offset range. Kafka accepts them and can then loop forever
-    /// while combining them.
+    /// Rejects invalid batches, which would stay in the log and reach every later partition leader.
     private static @Nullable Rejection rejection(List<StateBatch> batches) {
         for (StateBatch batch : batches) {
-            if (batch.isEmpty()) {
+            if (batch.validationError() instanceof String error) {
                 return new Rejection(
-                        ErrorCode.INVALID_REQUEST,
-                        "Invalid state batch: first offset %d is greater than last offset %d."
-                                .formatted(batch.firstOffset(), batch.lastOffset()));
+                        ErrorCode.INVALID_REQUEST, "Invalid state batch: " + error + ".");
             }
         }
         return null;

@@ -4,6 +4,7 @@ import dev.odradek.wire.coordinator.ShareSnapshotValue;
 import dev.odradek.wire.coordinator.ShareUpdateValue;
 import dev.odradek.wire.message.ReadShareGroupStateResponse;
 import dev.odradek.wire.message.WriteShareGroupStateRequest;
+import org.jspecify.annotations.Nullable;
 
 /// A range of consecutive offsets of a share partition with the same delivery state and count.
 ///
@@ -12,6 +13,7 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short deliveryCount)
         implements Comparable<StateBatch> {
 
+    private static final byte AVAILABLE = 0;
     private static final byte ACKNOWLEDGED = 2;
     private static final byte ARCHIVED = 4;
 
@@ -30,6 +32,25 @@ record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short d
     /// Returns whether the offset range is empty, which only happens in an invalid request.
     boolean isEmpty() {
         return lastOffset < firstOffset;
+    }
+
+    /// Returns the reason why no partition leader can have written this batch, or null if it is
+    /// valid.
+    @Nullable String validationError() {
+        if (firstOffset < 0) {
+            return "first offset %d is negative".formatted(firstOffset);
+        }
+        if (isEmpty()) {
+            return "first offset %d is greater than last offset %d"
+                    .formatted(firstOffset, lastOffset);
+        }
+        if (deliveryCount < 0) {
+            return "delivery count %d is negative".formatted(deliveryCount);
+        }
+        if (deliveryState < AVAILABLE || deliveryState > ARCHIVED) {
+            return "delivery state %d is unknown".formatted(deliveryState);
+        }
+        return null;
     }
 
     boolean hasSameDelivery(StateBatch other) {

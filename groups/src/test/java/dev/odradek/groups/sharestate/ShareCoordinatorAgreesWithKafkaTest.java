@@ -7,6 +7,8 @@ import dev.odradek.sim.Seeds;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.coordinator.ShareSnapshotKey;
+import dev.odradek.wire.coordinator.ShareUpdateKey;
 import dev.odradek.wire.message.DeleteShareGroupStateRequest;
 import dev.odradek.wire.message.DeleteShareGroupStateResponse;
 import dev.odradek.wire.message.InitializeShareGroupStateRequest;
@@ -19,6 +21,7 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -124,11 +127,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
                     timer -> {
                         history.add(scenario.nowMs() + " " + timer);
                         if (timer.toString().startsWith("ColdSnapshotTimer")) {
-                            compareAndReplay(
-                                    replayedTo[0],
-                                    kafka.decide(
-                                            ShareCoordinatorShard::snapshotColdPartitions,
-                                            _ -> {}));
+                            compareColdSnapshots(replayedTo[0]);
                             replayedTo[0] = scenario.log().size();
                         } else {
                             kafka.lastRedundantOffset()
@@ -137,6 +136,32 @@ class ShareCoordinatorAgreesWithKafkaTest {
                                                     .isEqualTo(offset));
                         }
                     });
+        }
+
+        /// Kafka 4.4.0 writes none if each partition's latest snapshot is cold, even if updates
+        /// follow it (KAFKA-21228).
+        private void compareColdSnapshots(int before) {
+            List<EncodedRecord> expected =
+                    kafka.decide(ShareCoordinatorShard::snapshotColdPartitions, _ -> {});
+            if (expected.isEmpty() && endsWithUpdate(scenario.log().subList(0, before))) {
+                kafka.replay(scenario.log(), before);
+            } else {
+                compareAndReplay(before, expected);
+            }
+        }
+
+        /// Returns whether the latest record of any share partition is an update.
+        private static boolean endsWithUpdate(List<EncodedRecord> log) {
+            var updated = new HashSet<List<Object>>();
+            for (EncodedRecord record : log) {
+                switch (ShareScenario.decoded(record).key()) {
+                    case ShareUpdateKey key -> updated.add(List.of(key.topicId(), key.partition()));
+                    case ShareSnapshotKey key ->
+                            updated.remove(List.of(key.topicId(), key.partition()));
+                    default -> throw new AssertionError("unexpected record " + record);
+                }
+            }
+            return !updated.isEmpty();
         }
 
         private void deleteTopic(String name) {

@@ -16,19 +16,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests what the comparison with Kafka's coordinator does not cover: log failures, and cases where
 /// the behavior deliberately differs.
 class ShareCoordinatorShardTest {
     private static final Uuid TOPIC = ScenarioTopics.id("t");
+    private static final int COLD_MS = 60_000;
     private static final int PRUNE_MS = 1_000;
 
     private final ShareScenario scenario =
-            new ShareScenario(new ShareCoordinatorSettings(3, 60_000, PRUNE_MS));
+            new ShareScenario(new ShareCoordinatorSettings(3, COLD_MS, PRUNE_MS));
 
     @BeforeEach
     void createTopic() {
@@ -138,14 +141,23 @@ class ShareCoordinatorShardTest {
         assertThat(before.stateBatches()).hasSize(10);
     }
 
-    @Test
-    void rejectsBatchWithFirstOffsetAfterLastOffset() {
+    @ParameterizedTest
+    @CsvSource({
+        "9, 3, 2, 1, first offset 9 is greater than last offset 3",
+        "-1, 3, 2, 1, first offset -1 is negative",
+        "1, 3, 2, -1, delivery count -1 is negative",
+        "1, 3, -1, 1, delivery state -1 is unknown",
+        "1, 3, 5, 1, delivery state 5 is unknown"
+    })
+    void rejectsInvalidBatch(long first, long last, byte state, short count, String reason) {
         int records = scenario.log().size();
-        var result = write(9, 3);
+        var data = data(first, last);
+        data.stateBatches().getFirst().deliveryState(state).deliveryCount(count);
+
+        var result = scenario.send(ShareStateApis.WRITE, TOPIC, data);
 
         assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(result.errorMessage())
-                .isEqualTo("Invalid state batch: first offset 9 is greater than last offset 3.");
+        assertThat(result.errorMessage()).isEqualTo("Invalid state batch: " + reason + ".");
         assertThat(scenario.log()).hasSize(records);
     }
 
@@ -193,6 +205,17 @@ class ShareCoordinatorShardTest {
         initialize(0, 2, 3);
         assertThat(read().startOffset()).isEqualTo(3);
         assertThat(read().stateBatches()).isEmpty();
+    }
+
+    @Test
+    void ignoresDuplicateResetAfterProgressThatOnlyASnapshotHolds() {
+        initialize(0, 1, 5);
+        IntStream.rangeClosed(1, 3).forEach(this::read);
+        write(data(0, 0).stateBatches(List.of()).stateEpoch(1).leaderEpoch(3).startOffset(40));
+
+        initialize(0, 1, 5);
+
+        assertThat(read(3).startOffset()).isEqualTo(40);
     }
 
     /// The number of writes determines whether only a snapshot survives pruning.
@@ -303,6 +326,19 @@ class ShareCoordinatorShardTest {
         initialize(1, 1, 0);
         scenario.advance(PRUNE_MS, _ -> {});
         assertThat(scenario.discardedBefore()).isEqualTo(scenario.log().size() - 2);
+    }
+
+    @Test
+    void prunesUpdatesThatFollowColdSnapshotAndThenStaysIdle() {
+        scenario.advance(COLD_MS, _ -> {});
+        write(1, 2);
+
+        scenario.advance(COLD_MS + PRUNE_MS, _ -> {});
+        int records = scenario.log().size();
+        assertThat(scenario.discardedBefore()).isEqualTo(records - 1);
+
+        scenario.advance(2 * COLD_MS, _ -> {});
+        assertThat(scenario.log()).hasSize(records);
     }
 
     /// Reads as the leader of the last of `epochs`, which maps epochs to their start offsets.
