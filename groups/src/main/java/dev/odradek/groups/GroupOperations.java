@@ -102,6 +102,7 @@ public final class GroupOperations {
                         OffsetCommitRequest::groupId,
                         (shard, client, q, future, result) ->
                                 shard.offsets().commit(q, client.apiVersion(), future, result))
+                .ifTooLarge(ErrorCode.INVALID_COMMIT_OFFSET_SIZE)
                 .creatingIf((shard, q) ->
                         q.generationIdOrMemberEpoch() < 0 && shard.lacksGroup(q.groupId()));
         table.onDeferred(
@@ -111,6 +112,7 @@ public final class GroupOperations {
                                 shard.offsets()
                                         .commitInTransaction(
                                                 q, client.apiVersion(), future, result))
+                .ifTooLarge(ErrorCode.INVALID_COMMIT_OFFSET_SIZE)
                 .creatingIf((shard, q) ->
                         q.generationIdOrMemberEpoch() < 0 && shard.lacksGroup(q.groupId()));
         table.on(

@@ -8,6 +8,7 @@ import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestPartition;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
@@ -60,6 +61,35 @@ class TransactionalOffsetsTest {
         assertThat(scenario.endTransaction(PRODUCER, true).get()).isEqualTo(ErrorCode.NONE);
 
         assertThat(stableOffset()).isEqualTo(17);
+    }
+
+    @Test
+    void rejectsCommitThatExceedsABatch() {
+        String metadata = "m".repeat(50);
+        var plain = GroupScenario.commitRequest("", -1, 3, "");
+        var transactional = request("", -1, 17);
+        for (int i = 1; i < 20_000; i++) {
+            plain.topics()
+                    .getFirst()
+                    .partitions()
+                    .add(
+                            new OffsetCommitRequestPartition()
+                                    .partitionIndex(i)
+                                    .committedMetadata(metadata));
+            transactional
+                    .topics()
+                    .getFirst()
+                    .partitions()
+                    .add(
+                            new TxnOffsetCommitRequestPartition()
+                                    .partitionIndex(i)
+                                    .committedMetadata(metadata));
+        }
+
+        assertThat(scenario.commit(plain, 9).failure())
+                .isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
+        assertThat(commit(transactional).failure()).isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
+        assertThat(stableOffset()).isEqualTo(-1);
     }
 
     @Test

@@ -45,10 +45,10 @@ final class Comparison {
 
     private boolean exemptsErrors(Request request, Both<Errors> errors) {
         return switch (errors.kafka()) {
-            case INVALID_COMMIT_OFFSET_SIZE ->
+            case UNKNOWN_SERVER_ERROR ->
                     exempts(
-                            Exemption.COMMIT_SIZE_AS_IN_KAFKA_4,
-                            clusters.isLegacy() && errors.odradek() == Errors.UNKNOWN_SERVER_ERROR);
+                            Exemption.COMMIT_TOO_LARGE,
+                            errors.odradek() == Errors.INVALID_COMMIT_OFFSET_SIZE);
             case NOT_ENOUGH_REPLICAS ->
                     exempts(Exemption.VALIDATED_FIRST, INVALID_BATCH.contains(errors.odradek()));
             case INVALID_RECORD, INVALID_TIMESTAMP ->

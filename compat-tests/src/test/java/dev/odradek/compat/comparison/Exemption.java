@@ -17,7 +17,7 @@ enum Exemption {
     ROLLED_BY_THE_CLOCK("a time index fills with append times, which depend on the clock"),
     CONVERTED_FETCH("the broker decides how many old messages a response has"),
     ZSTD_AS_IN_KAFKA_4("Kafka 4 serves Fetch 4 to 9 from a topic with compression.type=zstd"),
-    COMMIT_SIZE_AS_IN_KAFKA_4("Kafka 4 has no specific error for a commit that exceeds a batch"),
+    COMMIT_TOO_LARGE("Kafka 4.4.0 has no specific error for a commit that exceeds a batch"),
     VALIDATED_FIRST("an invalid batch gets its own error even while the ISR is too small"),
     CONVERTED_FIRST("old messages that are too large once converted are not validated further"),
     ELIGIBLE_REPLICAS("a change of min.insync.replicas clears the ELR of fewer partitions"),

@@ -42,6 +42,7 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
     private FastPath<S, Q, R> fastPath = (_, _, _) -> null;
     private BiPredicate<S, Q> createsKey = (_, _) -> false;
     private Api.ErrorReplyFactory<Q, R> errorResponse;
+    private ErrorCode tooLargeError = ErrorCode.UNKNOWN_SERVER_ERROR;
 
     CoordinatorOperation(Api<Q, R> api, Function<Q, String> key, Handler<S, Q, R> handler) {
         this.key = key;
@@ -75,6 +76,13 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
         return this;
     }
 
+    /// Sets the error for a request whose records do not fit into a batch, for an API that has a
+    /// specific one. Call only while building the table.
+    public CoordinatorOperation<S, Q, R> ifTooLarge(ErrorCode newTooLargeError) {
+        tooLargeError = newTooLargeError;
+        return this;
+    }
+
     /// Returns the key that routes the request to its shard: a group ID, a transactional ID or a
     /// share partition.
     public String key(Q request) {
@@ -104,6 +112,7 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
             Q request,
             ResponseFuture<R> future,
             CoordinatorResult result) {
+        result.tooLargeError(tooLargeError);
         handler.handle(shard, client, request, future, result);
     }
 

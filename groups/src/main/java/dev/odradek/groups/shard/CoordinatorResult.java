@@ -38,6 +38,7 @@ public final class CoordinatorResult {
     private final List<CommitCallback> callbacks = new ArrayList<>();
     private final List<String> logLines = new ArrayList<>();
     private boolean maySplit;
+    private ErrorCode tooLargeError = ErrorCode.UNKNOWN_SERVER_ERROR;
 
     CoordinatorResult(long nowMs) {
         this.nowMs = nowMs;
@@ -67,6 +68,15 @@ public final class CoordinatorResult {
             records.add(new Appended(record, true, startsUnit));
             startsUnit = false;
         }
+    }
+
+    /// Returns the error for the responses if the records do not fit into a batch.
+    ErrorCode tooLargeError() {
+        return tooLargeError;
+    }
+
+    void tooLargeError(ErrorCode error) {
+        tooLargeError = error;
     }
 
     private boolean startsUnit() {

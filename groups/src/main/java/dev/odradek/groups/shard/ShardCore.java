@@ -319,8 +319,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         if (!isOneUnit && !admitsUnits(result.records(), encoded)) {
             undo.revertTo(mark);
             runCallbacks(result.nowMs(), result.callbacks(), ErrorCode.UNKNOWN_SERVER_ERROR);
-            result.responses()
-                    .forEach(response -> response.future().fail(ErrorCode.UNKNOWN_SERVER_ERROR));
+            result.responses().forEach(response -> response.future().fail(result.tooLargeError()));
             return;
         }
         for (int i = 0; i < encoded.size(); i++) {

@@ -139,6 +139,7 @@ final class RecordBatches implements BatchLimit {
     private String tooLarge(Message firstKey, int recordCount, long sizeBytes, int maxBytes) {
         return ("Failed to write to %s-%s: a batch of %s bytes with %s record(s), starting with"
                         + " %s, is too large. The limit is %s bytes. Clients receive"
+                        + " INVALID_COMMIT_OFFSET_SIZE for an offset commit, and otherwise"
                         + " UNKNOWN_SERVER_ERROR. Increase max.message.bytes of topic %s (and"
                         + " segment.bytes if it is smaller), or set its compression.type. No"
                         + " restart is needed")
