@@ -17,6 +17,7 @@ import dev.odradek.wire.message.SaslAuthenticateRequest;
 import dev.odradek.wire.message.SaslHandshakeRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -255,6 +256,31 @@ class AuthorizationRaceTest {
         topic.delete();
     }
 
+    /// A request by ID shows whether the ID exists, as in Kafka. An ID cannot be guessed.
+    @Test
+    void noResponseRevealsTopicToUserWithoutPermissions() throws IOException {
+        List<Row> rows =
+                rows().filter(row -> row.type() == ResourceType.TOPIC)
+                        .map(Row::withoutAnyPermission)
+                        .toList();
+        Resource topic = resources.next(ResourceType.TOPIC);
+        Resource byName = resources.topic(topic.name);
+        Resource byId = resources.next(ResourceType.TOPIC);
+        byId.id = topic.id;
+        var whileMissing = new ArrayList<String>();
+        for (Row row : rows) {
+            whileMissing.add(send(row, byName, () -> {}));
+        }
+        topic.create();
+
+        for (int i = 0; i < rows.size(); i++) {
+            Row row = rows.get(i);
+            assertThat(send(row, byName, () -> {})).as("%s", row).isEqualTo(whileMissing.get(i));
+            assertThat(send(row, byId, () -> {})).as("%s", row).doesNotContain(topic.name);
+        }
+        topic.delete();
+    }
+
     /// Sends the request of a row as a user who has all permissions except that of the row and
     /// those on the cluster and on other users.
     ///
@@ -283,7 +309,9 @@ class AuthorizationRaceTest {
     }
 
     private static boolean isAllowed(Row row, String operation, String type, String name) {
-        boolean isDenied = operation.equals(row.denied().name()) && type.equals(row.type().name());
+        boolean isDenied =
+                (row.denied() == AclOperation.ALL || operation.equals(row.denied().name()))
+                        && type.equals(row.type().name());
         return name.equals(RacedResources.SHARED_TOPIC)
                 || !(isDenied || type.equals("CLUSTER") || type.equals("USER"));
     }

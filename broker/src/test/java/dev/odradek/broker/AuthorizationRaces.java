@@ -50,7 +50,7 @@ final class AuthorizationRaces {
         NO_EFFECT
     }
 
-    /// @param denied the only operation that the client lacks on resources of this type
+    /// @param denied the only operation that the client lacks on resources of this type, or ALL
     /// @param fields adjusts the sample request
     record Row(
             Api<?, ?> api,
@@ -60,6 +60,10 @@ final class AuthorizationRaces {
             ResourceType type,
             Outcome outcome,
             Consumer<SampleRequest> fields) {
+        Row withoutAnyPermission() {
+            return new Row(api, version, atController, AclOperation.ALL, type, outcome, fields);
+        }
+
         @Override
         public String toString() {
             return "%s v%d without %s on %s: %s"
