@@ -141,7 +141,7 @@ public final class GroupOverrideSettings {
             TABLE.booleanOf("errors.deadletterqueue.copy.record.enable", false)
                     .doc(
                             "Whether the records in this share group's dead-letter topic carry"
-                                    + " the original key and value, in addition to the headers"
+                                    + " the original key, value and headers, in addition to the headers"
                                     + " that identify the original.");
 
     public static final Setting<Integer> STREAMS_SESSION_TIMEOUT_MS =
