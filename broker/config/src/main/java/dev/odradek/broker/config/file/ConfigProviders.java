@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigProviders {
     private static final String PREFIX = "config.providers.";
     private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
-    private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*?):(([^}]*?):)?([^}]*?)}");
+
+    /// Matches `${provider:[path:]key}`, or else consumes a malformed variable without capturing,
+    /// so that the search does not scan it again from each `${` within it.
+    private static final Pattern VARIABLE =
+            Pattern.compile("\\$\\{(?:([^}:]*+):(([^}:]*+):)?([^}]*+)}|[^}]*+)");
 
     /// The system property that restricts which provider classes a properties file may name.
     private static final String ALLOWED_PROPERTY = "org.apache.kafka.automatic.config.providers";
@@ -199,6 +203,7 @@ public final class ConfigProviders {
         for (String value : values.values()) {
             VARIABLE.matcher(value)
                     .results()
+                    .filter(ConfigProviders::isWellFormed)
                     .forEach(variable ->
                             keys.computeIfAbsent(Location.of(variable), _ -> new HashSet<>())
                                     .add(variable.group(4)));
@@ -206,12 +211,18 @@ public final class ConfigProviders {
         return keys;
     }
 
+    private static boolean isWellFormed(MatchResult variable) {
+        return variable.start(1) >= 0;
+    }
+
     private static String resolveValue(String value, Map<Location, Map<String, String>> found) {
         return VARIABLE.matcher(value)
                 .replaceAll(variable -> {
                     String known =
-                            found.getOrDefault(Location.of(variable), Map.of())
-                                    .get(variable.group(4));
+                            isWellFormed(variable)
+                                    ? found.getOrDefault(Location.of(variable), Map.of())
+                                            .get(variable.group(4))
+                                    : null;
                     return Matcher.quoteReplacement(known == null ? variable.group() : known);
                 });
     }

@@ -21,7 +21,9 @@ public enum SettingType {
     CLASS(8, "a class name"),
     PASSWORD(9, "text");
 
-    private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
+    /// A comma with its surrounding whitespace. The lookbehind keeps the search linear: otherwise
+    /// it would scan a run of spaces again from each of them.
+    private static final Pattern COMMA = Pattern.compile("(?:(?<!\\s)\\s++)?,\\s*+");
 
     private final byte code;
     private final String noun;
