@@ -10,6 +10,7 @@ import dev.odradek.metadata.TokenSecret;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.Principal;
+import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.message.CreateDelegationTokenRequest;
 import dev.odradek.wire.message.CreateDelegationTokenResponse;
 import dev.odradek.wire.message.ExpireDelegationTokenRequest;
@@ -20,6 +21,7 @@ import dev.odradek.wire.metadata.RemoveDelegationTokenRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,6 +127,11 @@ public final class TokenControl {
                         nowMs,
                         maxMs,
                         Math.min(maxMs, saturatedAdd(nowMs, settings.expiryTimeMs())));
+        if (!fitsInRecord(token)) {
+            return Decision.responseOnly(
+                    errorResponse(
+                            request, requester, from.apiVersion(), ErrorCode.INVALID_REQUEST));
+        }
         return Decision.atomic(
                 List.of(record(token)),
                 response.tokenId(token.tokenId())
@@ -132,6 +139,12 @@ public final class TokenControl {
                         .issueTimestampMs(nowMs)
                         .expiryTimestampMs(token.expirationTimestampMs())
                         .maxTimestampMs(maxMs));
+    }
+
+    /// A record joins the type and the name of a principal, which the request limits separately.
+    private static boolean fitsInRecord(DelegationToken token) {
+        return Stream.concat(Stream.of(token.owner(), token.requester()), token.renewers().stream())
+                .allMatch(MessageWriter::fits);
     }
 
     /// Renews a token, which may move its expiry time later or earlier.

@@ -84,6 +84,23 @@ class TokenControlTest {
     }
 
     @Test
+    void rejectsPrincipalThatIsTooLongForARecord() {
+        String name = "x".repeat(Short.MAX_VALUE);
+        var forOwner =
+                new CreateDelegationTokenRequest()
+                        .ownerPrincipalType("User")
+                        .ownerPrincipalName(name);
+        var withRenewer = new CreateDelegationTokenRequest();
+        withRenewer
+                .renewers()
+                .add(new CreatableRenewers().principalType("User").principalName(name));
+
+        assertThat(List.of(create(ANN, forOwner), create(ANN, withRenewer)))
+                .allMatch(response -> response.errorCode() == ErrorCode.INVALID_REQUEST.code());
+        assertThat(cluster.image().tokens()).isEmpty();
+    }
+
+    @Test
     void capsRequestedLifetimeAtConfiguredMaximum() {
         long now = cluster.clock.wallMs();
 

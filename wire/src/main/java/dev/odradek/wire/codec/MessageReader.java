@@ -36,9 +36,6 @@ public final class MessageReader {
     /// The maximum total size of the unknown tagged fields in one message.
     public static final int UNKNOWN_TAG_BYTES_MAX = 1024 * 1024;
 
-    /// Kafka's limit for the length of any string, compact or not.
-    private static final int STRING_BYTES_MAX = Short.MAX_VALUE;
-
     private static final int OBJECT_BYTES = 24;
     private static final int REFERENCE_BYTES = 4;
     private static final int BOXED_BYTES = 16;
@@ -148,7 +145,8 @@ public final class MessageReader {
         }
     }
 
-    /// Reads a string. Invalid UTF-8 is replaced with U+FFFD.
+    /// Reads a string. Invalid UTF-8 is replaced with U+FFFD, unless that makes the string too long
+    /// to be written again, as to a response or a metadata record.
     public String readString(boolean flexible) {
         String value = readNullableString(flexible);
         return value == null ? rejectNull("string") : value;
@@ -161,14 +159,19 @@ public final class MessageReader {
         if (length == -1) {
             return null;
         }
-        if (length < 0 || length > STRING_BYTES_MAX || length > remaining()) {
+        if (length < 0 || length > MessageWriter.STRING_BYTES_MAX || length > remaining()) {
             throw invalidLength(at, "string", length);
         }
         if (length == 0) {
             return "";
         }
         charge(2L * OBJECT_BYTES + length);
-        return text(length);
+        String value = text(length);
+        if (!MessageWriter.fits(value)) {
+            throw new MalformedMessageException(
+                    at, "string of " + length + " bytes is not valid UTF-8");
+        }
+        return value;
     }
 
     /// Reads a copy of the field's bytes.

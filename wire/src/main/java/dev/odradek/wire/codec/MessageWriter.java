@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// `flexible` has the same meaning as in [MessageReader].
 public final class MessageWriter {
 
-    private static final int STRING_BYTES_MAX = Short.MAX_VALUE;
+    /// Kafka's limit for the length of any string, compact or not.
+    public static final int STRING_BYTES_MAX = Short.MAX_VALUE;
+
+    /// The number of characters that remain at each end of an error message that is too long.
+    private static final int MESSAGE_END_CHARS = 1_000;
+
     private static final int[] NO_FAILURES = {};
 
     private final ByteBuf buffer;
@@ -30,6 +35,13 @@ public final class MessageWriter {
     public MessageWriter(ByteBuf buffer) {
         this.buffer = buffer;
         this.start = buffer.writerIndex();
+    }
+
+    /// Whether a string is short enough for a message or a metadata record.
+    public static boolean fits(String value) {
+        // A char takes at most three bytes.
+        return value.length() <= STRING_BYTES_MAX / 3
+                || ByteBufUtil.utf8Bytes(value) <= STRING_BYTES_MAX;
     }
 
     /// Makes [BufferedRecords] separate parts too.
@@ -209,6 +221,18 @@ public final class MessageWriter {
         } else {
             buffer.writeShort(-1);
         }
+    }
+
+    /// Writes the error message of a response, or null. A message that quotes a client's string may
+    /// exceed the limit, and then loses its middle.
+    public void writeErrorMessage(@Nullable String message, boolean flexible) {
+        writeNullableString(
+                message == null || fits(message)
+                        ? message
+                        : message.substring(0, MESSAGE_END_CHARS)
+                                + "..."
+                                + message.substring(message.length() - MESSAGE_END_CHARS),
+                flexible);
     }
 
     /// Writes a length and the bytes.

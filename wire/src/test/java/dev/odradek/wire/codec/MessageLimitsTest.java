@@ -3,8 +3,10 @@ package dev.odradek.wire.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.wire.message.DescribeAclsResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +31,32 @@ class MessageLimitsTest {
         assertThatThrownBy(() -> taggedFields(10_001).readUnknownTags())
                 .isInstanceOf(MalformedMessageException.class)
                 .hasMessageContaining("tagged fields");
+    }
+
+    @Test
+    void rejectsInvalidUtf8ThatCouldNotBeWrittenAgain() {
+        assertThat(invalidUtf8(10_922).readString(false)).hasSize(10_922);
+
+        assertThatThrownBy(() -> invalidUtf8(10_923).readString(false))
+                .isInstanceOf(MalformedMessageException.class)
+                .hasMessageContaining("UTF-8");
+    }
+
+    @Test
+    void shortensErrorMessageThatQuotesALongString() {
+        String message = "Topic " + "x".repeat(Short.MAX_VALUE) + " is invalid";
+        ByteBuf bytes = Unpooled.buffer();
+
+        new DescribeAclsResponse().errorMessage(message).write(new MessageWriter(bytes), (short) 3);
+
+        assertThat(DescribeAclsResponse.read(new MessageReader(bytes), (short) 3).errorMessage())
+                .matches("Topic x+\\.{3}x+ is invalid");
+    }
+
+    private static MessageReader invalidUtf8(int length) {
+        byte[] text = new byte[length];
+        Arrays.fill(text, (byte) 0xFF);
+        return new MessageReader(Unpooled.buffer().writeShort(length).writeBytes(text));
     }
 
     private static MessageReader intArray(int length, boolean flexible) {

@@ -35,6 +35,12 @@ record Field(
         return name.equals("errorCode") && type == FieldType.Primitive.INT16;
     }
 
+    /// Whether the field holds the text that explains an error code.
+    boolean isErrorMessage() {
+        return (name.equals("errorMessage") || name.endsWith("ErrorMessage"))
+                && type == FieldType.Primitive.STRING;
+    }
+
     boolean startsNull() {
         return initial != null && initial.equals("null");
     }

@@ -89,6 +89,8 @@ final class StructWriterSource {
         switch (field.type()) {
             case Primitive _ when isCountedError(field) ->
                     out.line("writer.writeErrorCode(%s);".formatted(name));
+            case Primitive _ when field.isErrorMessage() ->
+                    out.line("writer.writeErrorMessage(%s, %s);".formatted(name, flexible));
             case Primitive primitive when !primitive.isPrefixed() ->
                     out.line("writer.write%s(%s);".formatted(primitive.suffix, name));
             case Primitive primitive ->
