@@ -12,6 +12,7 @@ import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicRestore;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.message.AlterConfigsRequest;
 import dev.odradek.wire.message.AlterConfigsResponse;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
@@ -20,8 +21,7 @@ import dev.odradek.wire.metadata.ConfigRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,13 +37,6 @@ public final class ConfigControl {
     /// A change of one key. A null value deletes the key.
     private record Change(String key, @Nullable String value) {}
 
-    private interface Operations {
-        byte SET = 0;
-        byte DELETE = 1;
-        byte APPEND = 2;
-        byte SUBTRACT = 3;
-    }
-
     private final ConfigPolicy policy;
 
     /// @param policy the final check, applied after the built-in validation
@@ -57,103 +50,39 @@ public final class ConfigControl {
             ClusterView view, ControllerContext context, IncrementalAlterConfigsRequest request) {
         var response = new IncrementalAlterConfigsResponse();
         var records = new ArrayList<VersionedRecord>();
-        var seen = new HashMap<ConfigResource, Integer>();
-        for (var resource : request.resources()) {
-            seen.merge(resource(resource.resourceType(), resource.resourceName()), 1, Integer::sum);
-        }
-        var reportedDuplicates = new HashSet<ConfigResource>();
-        for (var requested : request.resources()) {
-            var resource = resource(requested.resourceType(), requested.resourceName());
-            ApiError error = checkResource(resource, requested.resourceType());
-            if (!error.isFailure() && seen.getOrDefault(resource, 1) > 1) {
-                if (!reportedDuplicates.add(resource)) {
-                    continue;
-                }
-                error = new ApiError(ErrorCode.INVALID_REQUEST, "Duplicate resource.");
-            }
+        for (ResourceChanges requested : ResourceChanges.of(request)) {
+            ApiError error = checkForm(requested);
             if (!error.isFailure()) {
-                error = alterOne(view, context, resource, requested, records);
+                error = alterOne(view, context, requested, records);
             }
-            response.responses()
-                    .add(
-                            new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse()
-                                    .resourceType(requested.resourceType())
-                                    .resourceName(requested.resourceName())
-                                    .errorCode(error.code().code())
-                                    .errorMessage(error.message()));
+            response.responses().add(requested.incrementalResult(error));
         }
-        records.addAll(EligibleLeaders.cleared(view, records));
-        return request.validateOnly()
-                ? Decision.responseOnly(response)
-                : Decision.atomic(records, response);
-    }
-
-    private static ConfigResource resource(byte type, String name) {
-        return new ConfigResource(ConfigResource.Type.of(type), name);
-    }
-
-    private static ApiError checkResource(ConfigResource resource, byte type) {
-        return switch (resource.type()) {
-            case TOPIC, BROKER, CLIENT_METRICS, GROUP -> ApiError.NONE;
-            case UNKNOWN ->
-                    new ApiError(
-                            ErrorCode.UNSUPPORTED_VERSION, "Unknown resource type " + type + ".");
-            case BROKER_LOGGER ->
-                    new ApiError(
-                            ErrorCode.INVALID_REQUEST,
-                            "Unexpected resource type " + resource.type() + ".");
-        };
+        return decision(view, request.validateOnly(), records, response);
     }
 
     private ApiError alterOne(
             ClusterView view,
             ControllerContext context,
-            ConfigResource resource,
-            IncrementalAlterConfigsRequest.AlterConfigsResource requested,
+            ResourceChanges requested,
             List<VersionedRecord> records) {
-        // The last operation on a key wins.
-        var operations =
-                new LinkedHashMap<String, IncrementalAlterConfigsRequest.AlterableConfig>();
-        for (var config : requested.configs()) {
-            operations.put(config.name(), config);
-        }
+        ConfigResource resource = requested.resource();
         var current = view.image().configs().of(resource);
         var changes = new ArrayList<Change>();
-        for (var config : operations.values()) {
-            String key = config.name();
-            String previous = current.get(key);
-            String given = config.value();
-            switch (config.configOperation()) {
-                case Operations.SET -> changes.add(new Change(key, given));
-                case Operations.DELETE -> changes.add(new Change(key, null));
-                case Operations.APPEND, Operations.SUBTRACT -> {
-                    boolean appends = config.configOperation() == Operations.APPEND;
-                    if (!view.configs().isList(resource.type(), key)) {
-                        return new ApiError(
-                                ErrorCode.INVALID_CONFIG,
-                                "Can't "
-                                        + (appends ? "APPEND" : "SUBTRACT")
-                                        + " to key "
-                                        + key
-                                        + " because its type is not LIST.");
-                    }
-                    String base =
-                            previous == null
-                                    ? view.configs().defaultValue(resource.type(), key)
-                                    : previous;
-                    changes.add(
-                            new Change(
-                                    key,
-                                    appends
-                                            ? ListEdit.append(base, given)
-                                            : ListEdit.subtract(base, given)));
-                }
-                default -> {
-                    return new ApiError(
-                            ErrorCode.INVALID_REQUEST,
-                            "Unknown config operation " + config.configOperation() + ".");
-                }
+        for (ConfigChange change : requested.changes()) {
+            String key = change.name();
+            if (change.editsList() && !view.configs().isList(resource.type(), key)) {
+                return invalid(
+                        "Can't "
+                                + change.operation()
+                                + " to key "
+                                + key
+                                + " because its type is not LIST.");
             }
+            String previous = current.get(key);
+            if (previous == null && change.editsList()) {
+                previous = view.configs().defaultValue(resource.type(), key);
+            }
+            changes.add(new Change(key, change.applyTo(previous)));
         }
         return check(view, context, resource, changes, List.of(), false, records);
     }
@@ -164,53 +93,52 @@ public final class ConfigControl {
             ClusterView view, ControllerContext context, AlterConfigsRequest request) {
         var response = new AlterConfigsResponse();
         var records = new ArrayList<VersionedRecord>();
-        var seen = new HashMap<ConfigResource, Integer>();
-        for (var requested : request.resources()) {
-            seen.merge(
-                    resource(requested.resourceType(), requested.resourceName()), 1, Integer::sum);
-        }
-        var reportedDuplicates = new HashSet<ConfigResource>();
-        for (var requested : request.resources()) {
-            var resource = resource(requested.resourceType(), requested.resourceName());
-            ApiError error = checkResource(resource, requested.resourceType());
-            if (!error.isFailure() && seen.getOrDefault(resource, 1) > 1) {
-                if (!reportedDuplicates.add(resource)) {
-                    continue;
-                }
-                error = new ApiError(ErrorCode.INVALID_REQUEST, "Duplicate resource.");
-            }
+        for (ResourceChanges requested : ResourceChanges.of(request)) {
+            ApiError error = checkForm(requested);
             if (!error.isFailure()) {
-                var wanted = new LinkedHashMap<String, Change>();
-                for (var config : requested.configs()) {
-                    wanted.put(config.name(), new Change(config.name(), config.value()));
-                }
-                var dropped =
-                        view.image().configs().of(resource).keySet().stream()
-                                .filter(key -> !wanted.containsKey(key))
-                                .map(key -> new Change(key, null))
-                                .toList();
-                error =
-                        check(
-                                view,
-                                context,
-                                resource,
-                                List.copyOf(wanted.values()),
-                                dropped,
-                                false,
-                                records);
+                error = replaceOne(view, context, requested, records);
             }
-            response.responses()
-                    .add(
-                            new AlterConfigsResponse.AlterConfigsResourceResponse()
-                                    .resourceType(requested.resourceType())
-                                    .resourceName(requested.resourceName())
-                                    .errorCode(error.code().code())
-                                    .errorMessage(error.message()));
+            response.responses().add(requested.replacementResult(error));
+        }
+        return decision(view, request.validateOnly(), records, response);
+    }
+
+    private ApiError replaceOne(
+            ClusterView view,
+            ControllerContext context,
+            ResourceChanges requested,
+            List<VersionedRecord> records) {
+        ConfigResource resource = requested.resource();
+        var omitted = new LinkedHashSet<>(view.image().configs().of(resource).keySet());
+        var changes = new ArrayList<Change>();
+        for (ConfigChange change : requested.changes()) {
+            omitted.remove(change.name());
+            changes.add(new Change(change.name(), change.value()));
+        }
+        var dropped = omitted.stream().map(key -> new Change(key, null)).toList();
+        return check(view, context, resource, changes, dropped, false, records);
+    }
+
+    private static ApiError checkForm(ResourceChanges requested) {
+        return switch (requested.resource().type()) {
+            case TOPIC, BROKER, CLIENT_METRICS, GROUP -> requested.error();
+            case UNKNOWN ->
+                    new ApiError(
+                            ErrorCode.UNSUPPORTED_VERSION,
+                            "Unknown resource type " + requested.typeCode() + ".");
+            case BROKER_LOGGER ->
+                    new ApiError(
+                            ErrorCode.INVALID_REQUEST, "Unexpected resource type BROKER_LOGGER.");
+        };
+    }
+
+    private static <R> Decision<R> decision(
+            ClusterView view, boolean validateOnly, List<VersionedRecord> records, R response) {
+        if (validateOnly) {
+            return Decision.responseOnly(response);
         }
         records.addAll(EligibleLeaders.cleared(view, records));
-        return request.validateOnly()
-                ? Decision.responseOnly(response)
-                : Decision.atomic(records, response);
+        return Decision.atomic(records, response);
     }
 
     /// Checks the configs of a topic that is about to be created, and adds their records.
@@ -373,11 +301,11 @@ public final class ConfigControl {
                                 + " current configuration value.");
             }
         }
-        if (value != null && value.length() > Short.MAX_VALUE) {
+        if (value != null && !MessageWriter.fits(value)) {
             return invalid(
                     "The configuration value cannot be added because it exceeds the maximum value"
                             + " size of "
-                            + Short.MAX_VALUE
+                            + MessageWriter.STRING_BYTES_MAX
                             + " bytes.");
         }
         return ApiError.NONE;

@@ -1,7 +1,9 @@
 package dev.odradek.controller.config;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Edits of a config whose value is a comma-separated list. Whitespace around entries is ignored.
@@ -12,14 +14,15 @@ public final class ListEdit {
     /// contains.
     public static String append(@Nullable String list, @Nullable String added) {
         List<String> entries = entries(list);
-        entries(added).stream().filter(entry -> !entries.contains(entry)).forEach(entries::add);
+        Set<String> present = new HashSet<>(entries);
+        entries(added).stream().filter(present::add).forEach(entries::add);
         return String.join(",", entries);
     }
 
     /// Returns the list without the entries of `removed`.
     public static String subtract(@Nullable String list, @Nullable String removed) {
         List<String> entries = entries(list);
-        entries.removeAll(entries(removed));
+        entries.removeAll(new HashSet<>(entries(removed)));
         return String.join(",", entries);
     }
 

@@ -4,7 +4,7 @@ import static dev.odradek.broker.audit.ChangeSet.fields;
 
 import dev.odradek.broker.audit.ChangeSet.Key;
 import dev.odradek.broker.config.LoggableValue;
-import dev.odradek.broker.config.admin.ConfigChange.Operation;
+import dev.odradek.controller.config.ConfigChange.Operation;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.json.JsonObject;
 import dev.odradek.wire.json.JsonText;

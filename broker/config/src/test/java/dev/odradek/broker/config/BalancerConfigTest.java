@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.admin.ChangeOutcome;
 import dev.odradek.broker.config.admin.ClusterConfigRules;
-import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.config.admin.ConfigChanges;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
+import dev.odradek.controller.config.ConfigChange;
 import dev.odradek.metadata.BalancerMode;
 import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ConfigResource;

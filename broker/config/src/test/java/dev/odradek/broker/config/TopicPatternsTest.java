@@ -3,10 +3,10 @@ package dev.odradek.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.admin.ChangeOutcome;
-import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.config.admin.ConfigChanges;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.table.OwnBalancerSettings;
+import dev.odradek.controller.config.ConfigChange;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -16,14 +16,13 @@ import dev.odradek.broker.config.setting.SettingType;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.TopicSettings;
-import dev.odradek.controller.config.ListEdit;
+import dev.odradek.controller.config.ConfigChange;
+import dev.odradek.controller.config.ResourceChanges;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -45,19 +44,20 @@ public final class ConfigChanges {
     /// @param scope TOPIC, BROKER, GROUP or CLIENT_METRICS
     /// @param resource the resource name; empty for the cluster default of brokers
     /// @param existing the current raw values of the resource
+    /// @param changes as [ResourceChanges] accepts them
     public ChangeOutcome incremental(
             Scope scope,
             String resource,
             Map<String, String> existing,
             List<ConfigChange> changes) {
-        Rejected malformed = malformed(scope, resource, changes);
-        if (malformed != null) {
-            return malformed;
+        Rejected wrongName = checkName(scope, resource);
+        if (wrongName != null) {
+            return wrongName;
         }
         Map<String, String> proposed = new TreeMap<>(existing);
         Map<String, Optional<String>> written = new TreeMap<>();
         for (ConfigChange change : changes) {
-            if (isListOperation(change) && !isList(scope, change.name())) {
+            if (change.editsList() && !isList(scope, change.name())) {
                 return Rejected.invalidConfig(
                         "Can't "
                                 + change.operation()
@@ -66,7 +66,7 @@ public final class ConfigChanges {
                                 + " because its type is not LIST.");
             }
             String before = existing.get(change.name());
-            String after = apply(scope, before, change);
+            String after = change.applyTo(orDefault(scope, before, change.name()));
             if (after == null) {
                 proposed.remove(change.name());
             } else {
@@ -87,9 +87,9 @@ public final class ConfigChanges {
             String resource,
             Map<String, String> existing,
             Map<String, String> proposed) {
-        Rejected malformed = malformed(scope, resource, List.of());
-        if (malformed != null) {
-            return malformed;
+        Rejected wrongName = checkName(scope, resource);
+        if (wrongName != null) {
+            return wrongName;
         }
         Map<String, Optional<String>> written = new TreeMap<>();
         proposed.forEach((name, value) -> {
@@ -156,34 +156,11 @@ public final class ConfigChanges {
             Map<String, String> existing,
             Map<String, String> proposed,
             Map<String, Optional<String>> written) {
-        for (Optional<String> value : written.values()) {
-            if (value.isPresent() && value.get().length() > Short.MAX_VALUE) {
-                return Rejected.invalidConfig(
-                        "The configuration value cannot be added because it exceeds the maximum"
-                                + " value size of "
-                                + Short.MAX_VALUE
-                                + " bytes.");
-            }
-        }
         Rejected rejected = validate(scope, resource, proposed, existing);
         return rejected == null ? new Accepted(written, proposed) : rejected;
     }
 
-    private @Nullable Rejected malformed(Scope scope, String resource, List<ConfigChange> changes) {
-        Set<String> names = new HashSet<>();
-        List<String> withoutValue = new ArrayList<>();
-        for (ConfigChange change : changes) {
-            if (!names.add(change.name())) {
-                return Rejected.invalidRequest("Error due to duplicate config keys");
-            }
-            if (change.value() == null && change.operation() != ConfigChange.Operation.DELETE) {
-                withoutValue.add(change.name());
-            }
-        }
-        if (!withoutValue.isEmpty()) {
-            return Rejected.invalidRequest(
-                    "Null value not supported for : " + String.join(", ", withoutValue));
-        }
+    private @Nullable Rejected checkName(Scope scope, String resource) {
         if (scope == Scope.BROKER && !resource.isEmpty()) {
             return otherBroker(resource);
         }
@@ -207,29 +184,13 @@ public final class ConfigChanges {
         }
     }
 
-    private static boolean isListOperation(ConfigChange change) {
-        return change.operation() == ConfigChange.Operation.APPEND
-                || change.operation() == ConfigChange.Operation.SUBTRACT;
-    }
-
     private static boolean isList(Scope scope, String name) {
         Setting<?> setting = Settings.find(scope, name);
         return setting != null && setting.type() == SettingType.LIST;
     }
 
-    private static @Nullable String apply(
-            Scope scope, @Nullable String before, ConfigChange change) {
-        String value = String.valueOf(change.value());
-        return switch (change.operation()) {
-            case SET -> value;
-            case DELETE -> null;
-            case APPEND -> ListEdit.append(list(scope, before, change.name()), value);
-            case SUBTRACT -> ListEdit.subtract(list(scope, before, change.name()), value);
-        };
-    }
-
-    /// Returns the current value of a list setting, or its default if it is not set.
-    private static @Nullable String list(Scope scope, @Nullable String before, String name) {
+    /// Returns the current value of a setting, or its default if it is not set.
+    private static @Nullable String orDefault(Scope scope, @Nullable String before, String name) {
         Setting<?> setting = before == null ? Settings.find(scope, name) : null;
         Object byDefault = setting == null ? null : setting.defaultValue();
         return byDefault == null ? before : SettingType.render(byDefault);

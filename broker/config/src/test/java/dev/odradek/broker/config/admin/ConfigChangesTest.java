@@ -8,13 +8,14 @@ import dev.odradek.broker.config.StartTest;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.admin.ChangeOutcome.Accepted;
 import dev.odradek.broker.config.admin.ChangeOutcome.Rejected;
-import dev.odradek.broker.config.admin.ConfigChange.Operation;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.TopicSettings;
+import dev.odradek.controller.config.ConfigChange;
+import dev.odradek.controller.config.ConfigChange.Operation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,13 +102,7 @@ class ConfigChangesTest {
     }
 
     @Test
-    void rejectsMalformedChanges() {
-        var twice = new ConfigChange("retention.ms", Operation.SET, "5");
-        assertRejected(topic(Map.of(), twice, twice), 42, "Error due to duplicate config keys");
-        assertRejected(
-                topic(Map.of(), new ConfigChange("retention.ms", Operation.SET, null)),
-                42,
-                "Null value not supported for : retention.ms");
+    void rejectsNameOfAnotherBroker() {
         assertRejected(
                 changes.incremental(Scope.BROKER, "2", Map.of(), List.of()),
                 42,

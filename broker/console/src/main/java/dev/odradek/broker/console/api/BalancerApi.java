@@ -9,7 +9,6 @@ import static dev.odradek.metadata.ResourceType.CLUSTER;
 
 import dev.odradek.base.json.Json;
 import dev.odradek.broker.balancer.BalancerReport;
-import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.config.table.OwnBalancerSettings;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.cluster.ConsolePermissions;
@@ -17,6 +16,7 @@ import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
+import dev.odradek.controller.config.ConfigChange;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.json.JsonObject;

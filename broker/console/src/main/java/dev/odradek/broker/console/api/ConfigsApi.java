@@ -10,7 +10,6 @@ import static dev.odradek.metadata.ResourceType.CLUSTER;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 
-import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.cluster.ConsolePermissions;
 import dev.odradek.broker.console.cluster.ConsoleUser;
@@ -20,6 +19,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.Listing;
 import dev.odradek.broker.console.json.SortKeys;
+import dev.odradek.controller.config.ConfigChange;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigResource.Type;
 import dev.odradek.wire.ErrorCode;

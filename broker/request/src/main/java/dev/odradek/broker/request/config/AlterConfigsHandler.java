@@ -6,21 +6,17 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.forward.ControllerChannel;
-import dev.odradek.broker.request.config.ConfigRequestChecks.RequestedChange;
+import dev.odradek.controller.config.ResourceChanges;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
-import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.message.AlterConfigsRequest;
-import dev.odradek.wire.message.AlterConfigsRequest.AlterConfigsResource;
 import dev.odradek.wire.message.AlterConfigsResponse;
 import dev.odradek.wire.message.AlterConfigsResponse.AlterConfigsResourceResponse;
 import dev.odradek.wire.message.Apis;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -65,67 +61,30 @@ public final class AlterConfigsHandler
             controller.forward(api(), context, request, reply::send);
             return;
         }
-        Map<ConfigResource, Integer> counts = new HashMap<>();
-        for (AlterConfigsResource resource : request.resources()) {
-            counts.merge(key(resource), 1, Integer::sum);
-        }
-        List<ApiError> localErrors = new ArrayList<>();
+        List<ResourceChanges> requested = ResourceChanges.of(request);
+        List<Optional<AlterConfigsResourceResponse>> localResults = new ArrayList<>();
         var rest = new AlterConfigsRequest().validateOnly(request.validateOnly());
-        for (AlterConfigsResource resource : request.resources()) {
-            ApiError error =
-                    counts.getOrDefault(key(resource), 0) > 1
-                            ? ConfigRequestChecks.duplicateResource()
-                            : check(resource);
-            localErrors.add(error);
-            if (!error.isFailure()) {
-                rest.resources().add(resource);
+        for (int i = 0; i < requested.size(); i++) {
+            ResourceChanges resource = requested.get(i);
+            ApiError error = checks.check(resource, true);
+            if (error.isFailure()) {
+                localResults.add(Optional.of(resource.replacementResult(error)));
+            } else {
+                localResults.add(Optional.empty());
+                rest.resources().add(request.resources().get(i));
             }
         }
         if (rest.resources().isEmpty()) {
-            reply.send(merge(request, localErrors, new AlterConfigsResponse()));
+            reply.send(merge(localResults, new AlterConfigsResponse()));
             return;
         }
         controller.forward(
-                api(),
-                context,
-                rest,
-                response -> reply.send(merge(request, localErrors, response)));
+                api(), context, rest, response -> reply.send(merge(localResults, response)));
     }
 
-    private static ConfigResource key(AlterConfigsResource resource) {
-        return new ConfigResource(
-                ConfigResource.Type.of(resource.resourceType()), resource.resourceName());
-    }
-
-    private ApiError check(AlterConfigsResource resource) {
-        List<RequestedChange> changes = new ArrayList<>();
-        for (var config : resource.configs()) {
-            changes.add(new RequestedChange(config.name(), (byte) 0, config.value()));
-        }
-        return checks.check(resource.resourceType(), resource.resourceName(), changes, true);
-    }
-
-    /// Merges the local errors with the controller's results, which are in request order.
     private static AlterConfigsResponse merge(
-            AlterConfigsRequest request,
-            List<ApiError> localErrors,
-            AlterConfigsResponse response) {
-        var forwardedResults = new ArrayDeque<>(response.responses());
-        List<AlterConfigsResourceResponse> all = new ArrayList<>();
-        for (int i = 0; i < localErrors.size(); i++) {
-            AlterConfigsResource resource = request.resources().get(i);
-            ApiError error = localErrors.get(i);
-            if (error.isFailure()) {
-                all.add(
-                        new AlterConfigsResourceResponse()
-                                .resourceType(resource.resourceType())
-                                .resourceName(resource.resourceName())
-                                .errorCode(error.code().code())
-                                .errorMessage(error.message()));
-            } else if (!forwardedResults.isEmpty()) {
-                all.add(forwardedResults.remove());
-            }
-        }
-        return response.responses(all);
+            List<Optional<AlterConfigsResourceResponse>> localResults,
+            AlterConfigsResponse forwarded) {
+        return forwarded.responses(ConfigResults.merge(localResults, forwarded.responses()));
     }
 }

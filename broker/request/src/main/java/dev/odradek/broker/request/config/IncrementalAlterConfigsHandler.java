@@ -7,21 +7,17 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.forward.ControllerChannel;
-import dev.odradek.broker.request.config.ConfigRequestChecks.RequestedChange;
+import dev.odradek.controller.config.ResourceChanges;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
-import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import dev.odradek.wire.message.IncrementalAlterConfigsResponse;
 import dev.odradek.wire.message.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -67,81 +63,42 @@ public final class IncrementalAlterConfigsHandler
             RequestContext context,
             IncrementalAlterConfigsRequest request,
             Responder<IncrementalAlterConfigsResponse> reply) {
-        Map<ConfigResource, Integer> counts = new HashMap<>();
-        for (AlterConfigsResource resource : request.resources()) {
-            counts.merge(key(resource), 1, Integer::sum);
-        }
-        List<Optional<ApiError>> localResults = new ArrayList<>();
+        List<ResourceChanges> requested = ResourceChanges.of(request);
+        List<Optional<AlterConfigsResourceResponse>> localResults = new ArrayList<>();
         var rest = new IncrementalAlterConfigsRequest().validateOnly(request.validateOnly());
-        for (AlterConfigsResource resource : request.resources()) {
-            boolean isDuplicate = counts.getOrDefault(key(resource), 0) > 1;
-            var result = result(context.role(), resource, isDuplicate, request.validateOnly());
-            localResults.add(result);
+        for (int i = 0; i < requested.size(); i++) {
+            ResourceChanges resource = requested.get(i);
+            var result = result(context.role(), resource, request.validateOnly());
+            localResults.add(result.map(resource::incrementalResult));
             if (result.isEmpty()) {
-                rest.resources().add(resource);
+                rest.resources().add(request.resources().get(i));
             }
         }
         if (rest.resources().isEmpty()) {
-            reply.send(merge(request, localResults, new IncrementalAlterConfigsResponse()));
+            reply.send(merge(localResults, new IncrementalAlterConfigsResponse()));
             return;
         }
-        controller.forward(
-                api(), context, rest, result -> reply.send(merge(request, localResults, result)));
+        controller.forward(api(), context, rest, result -> reply.send(merge(localResults, result)));
     }
 
     /// Returns this node's own result for a resource, or empty if the resource must be forwarded to
     /// the controller. On a controller listener, only logger changes are handled here.
     private Optional<ApiError> result(
-            ListenerRole role,
-            AlterConfigsResource resource,
-            boolean isDuplicate,
-            boolean validateOnly) {
-        boolean isLogger = key(resource).type() == ConfigResource.Type.BROKER_LOGGER;
+            ListenerRole role, ResourceChanges requested, boolean validateOnly) {
+        boolean isLogger = requested.resource().type() == ConfigResource.Type.BROKER_LOGGER;
         if (role == ListenerRole.CONTROLLER && !isLogger) {
             return Optional.empty();
         }
-        ApiError error = isDuplicate ? ConfigRequestChecks.duplicateResource() : check(resource);
+        ApiError error = checks.check(requested, false);
         if (error.isFailure()) {
             return Optional.of(error);
         }
-        return isLogger ? Optional.of(loggers.apply(resource, validateOnly)) : Optional.empty();
+        return isLogger ? Optional.of(loggers.apply(requested, validateOnly)) : Optional.empty();
     }
 
-    private static ConfigResource key(AlterConfigsResource resource) {
-        return new ConfigResource(
-                ConfigResource.Type.of(resource.resourceType()), resource.resourceName());
-    }
-
-    private ApiError check(AlterConfigsResource resource) {
-        List<RequestedChange> changes = new ArrayList<>();
-        for (var config : resource.configs()) {
-            changes.add(
-                    new RequestedChange(config.name(), config.configOperation(), config.value()));
-        }
-        return checks.check(resource.resourceType(), resource.resourceName(), changes, false);
-    }
-
-    /// Merges the local results with the controller's, which are in request order.
     private static IncrementalAlterConfigsResponse merge(
-            IncrementalAlterConfigsRequest request,
-            List<Optional<ApiError>> localResults,
-            IncrementalAlterConfigsResponse result) {
-        var fromController = new ArrayDeque<>(result.responses());
-        List<AlterConfigsResourceResponse> all = new ArrayList<>();
-        for (int i = 0; i < localResults.size(); i++) {
-            AlterConfigsResource resource = request.resources().get(i);
-            if (localResults.get(i).isPresent()) {
-                ApiError error = localResults.get(i).get();
-                all.add(
-                        new AlterConfigsResourceResponse()
-                                .resourceType(resource.resourceType())
-                                .resourceName(resource.resourceName())
-                                .errorCode(error.code().code())
-                                .errorMessage(error.message()));
-            } else if (!fromController.isEmpty()) {
-                all.add(fromController.remove());
-            }
-        }
-        return result.responses(all);
+            List<Optional<AlterConfigsResourceResponse>> localResults,
+            IncrementalAlterConfigsResponse forwarded) {
+        return forwarded.responses(ConfigResults.merge(localResults, forwarded.responses()));
     }
 }

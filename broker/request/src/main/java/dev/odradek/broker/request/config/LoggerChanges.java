@@ -1,11 +1,11 @@
 package dev.odradek.broker.request.config;
 
 import dev.odradek.base.text.LoggerLevels;
-import dev.odradek.broker.config.admin.ConfigChange.Operation;
+import dev.odradek.controller.config.ConfigChange;
+import dev.odradek.controller.config.ConfigChange.Operation;
+import dev.odradek.controller.config.ResourceChanges;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
-import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntSupplier;
@@ -27,17 +27,17 @@ final class LoggerChanges {
         this.loggers = loggers;
     }
 
-    ApiError apply(AlterConfigsResource resource, boolean validateOnly) {
-        ApiError error = checkNode(resource.resourceName());
+    ApiError apply(ResourceChanges resource, boolean validateOnly) {
+        ApiError error = checkNode(resource.name());
         Set<String> names = loggers.all().keySet();
-        for (AlterableConfig change : resource.configs()) {
+        for (ConfigChange change : resource.changes()) {
             if (error.isFailure()) {
                 return error;
             }
             error = check(change, names);
         }
         if (!error.isFailure() && !validateOnly) {
-            resource.configs().forEach(this::apply);
+            resource.changes().forEach(this::apply);
         }
         return error;
     }
@@ -53,12 +53,12 @@ final class LoggerChanges {
         }
     }
 
-    private static ApiError check(AlterableConfig change, Set<String> names) {
+    private static ApiError check(ConfigChange change, Set<String> names) {
         String logger = change.name();
-        Operation operation = Operation.of(change.configOperation());
-        if (operation != Operation.SET && operation != Operation.DELETE) {
+        Operation operation = change.operation();
+        if (change.editsList()) {
             return invalid(
-                    (operation == null ? "Operation " + change.configOperation() : operation)
+                    operation
                             + " is not allowed for the BROKER_LOGGER resource: use SET or DELETE");
         }
         if (!names.contains(logger)) {
@@ -86,8 +86,8 @@ final class LoggerChanges {
                                 + String.join(", ", LEVELS));
     }
 
-    private void apply(AlterableConfig change) {
-        boolean isSet = change.configOperation() == Operation.SET.ordinal();
+    private void apply(ConfigChange change) {
+        boolean isSet = change.operation() == Operation.SET;
         loggers.set(change.name(), isSet ? change.value() : null);
         log.warn(
                 "Updated the log level of {} to {}",

@@ -3,12 +3,12 @@ package dev.odradek.broker.request.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.admin.ConfigChange.Operation;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.controller.config.ConfigChange.Operation;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
