@@ -66,7 +66,7 @@ public record ClientMetricsConfig(
     public record Condition(String attribute, Pattern pattern) {
         /// @return null if `pair` is not a valid condition
         public static @Nullable Condition of(String pair) {
-            String[] parts = pair.split("=", -1);
+            String[] parts = pair.split("=", 2);
             if (parts.length != 2 || !ATTRIBUTES.contains(parts[0].trim())) {
                 return null;
             }

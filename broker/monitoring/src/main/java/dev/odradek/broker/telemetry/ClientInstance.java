@@ -104,8 +104,9 @@ final class ClientInstance {
         return terminating;
     }
 
-    void terminating(boolean last) {
-        terminating = last;
+    /// Rejects further pushes, because the client's last one has been admitted.
+    void terminate() {
+        terminating = true;
     }
 
     void recordResult(ErrorCode error) {

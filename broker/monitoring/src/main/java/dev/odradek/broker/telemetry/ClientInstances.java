@@ -30,6 +30,7 @@ final class ClientInstances {
     /// their own instance IDs.
     static final int INSTANCES_MAX = 16_384;
 
+    private static final Uuid RESERVED_ID = Uuid.METADATA_TOPIC;
     private static final long SWEEP_MS = 10_000;
     private static final List<Byte> CODECS =
             Stream.of(Compression.ZSTD, Compression.LZ4, Compression.GZIP, Compression.SNAPPY)
@@ -67,6 +68,10 @@ final class ClientInstances {
     synchronized GetTelemetrySubscriptionsResponse getSubscriptions(
             RequestContext context, GetTelemetrySubscriptionsRequest request) {
         Uuid requestedId = request.clientInstanceId();
+        if (requestedId.equals(RESERVED_ID)) {
+            return new GetTelemetrySubscriptionsResponse()
+                    .errorCode(ErrorCode.INVALID_REQUEST.code());
+        }
         long nowMs = clock.monotonicMs();
         ClientInstance instance =
                 instance(requestedId.isZero() ? newId() : requestedId, context, nowMs);
@@ -88,14 +93,16 @@ final class ClientInstances {
     /// Decides whether a client may push now, and which of its metrics are kept.
     synchronized PushAdmission admit(RequestContext context, PushTelemetryRequest request) {
         Uuid id = request.clientInstanceId();
-        if (id.isZero() || id.equals(Uuid.METADATA_TOPIC)) {
+        if (id.isZero() || id.equals(RESERVED_ID)) {
             return new PushAdmission(ErrorCode.INVALID_REQUEST, null, 0, List.of());
         }
         long nowMs = clock.monotonicMs();
         ClientInstance instance = instance(id, context, nowMs);
         ErrorCode error = validate(instance, request, nowMs);
         instance.recordResult(error);
-        instance.terminating(request.terminating());
+        if (error == ErrorCode.NONE && request.terminating()) {
+            instance.terminate();
+        }
         Subscriptions.Effective subscription = instance.subscription();
         return new PushAdmission(
                 error, instance.client, subscription.intervalMs(), subscription.metrics());
@@ -121,11 +128,11 @@ final class ClientInstances {
     }
 
     /// Records the result of exporting an admitted push.
-    synchronized void recordExport(Uuid id, boolean succeeded, long nanos) {
+    synchronized void recordExport(Uuid id, ExportOutcome outcome, long nanos) {
         ClientInstance instance = instances.get(id);
         if (instance != null) {
-            instance.recordExport(succeeded, nanos);
-            instance.recordResult(succeeded ? ErrorCode.NONE : ErrorCode.INVALID_RECORD);
+            instance.recordExport(outcome == ExportOutcome.EXPORTED, nanos);
+            instance.recordResult(outcome.error());
         }
     }
 

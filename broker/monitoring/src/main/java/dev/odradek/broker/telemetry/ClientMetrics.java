@@ -46,8 +46,8 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
     /// Kafka's broker metrics.
     ///
     /// @param throttled requests that arrived too early
-    /// @param exports pushes that were accepted
-    /// @param exportErrors pushes that could not be decoded, or that a plug-in rejected
+    /// @param exports pushes that were accepted, and that all plug-ins received
+    /// @param exportErrors pushes that could not be decoded, or on which a plug-in failed
     /// @param exportMs the total time spent on accepted pushes
     /// @param exportMsMax the longest time spent on one push
     public record Counts(
@@ -109,27 +109,28 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
 
     /// Exports the metrics of an admitted push. May block, because plug-ins do.
     ///
-    /// @return INVALID_RECORD if the metrics cannot be decoded or a plug-in rejects them, as in
-    ///   Kafka; clients then stop pushing
+    /// @return INVALID_RECORD if the metrics cannot be decoded, after which clients stop pushing;
+    ///   TELEMETRY_TOO_LARGE if they exceed the limit once decompressed. The failure of a plug-in
+    ///   is not the client's, and is only logged and counted
     public ErrorCode export(
             RequestContext context, PushTelemetryRequest request, PushAdmission admission) {
         long fromNanos = clock.nanoTime();
-        boolean isExported = isExported(context, request, admission);
-        instances.recordExport(
-                request.clientInstanceId(), isExported, clock.nanoTime() - fromNanos);
-        return isExported ? ErrorCode.NONE : ErrorCode.INVALID_RECORD;
+        ExportOutcome outcome = tryExport(context, request, admission);
+        instances.recordExport(request.clientInstanceId(), outcome, clock.nanoTime() - fromNanos);
+        return outcome.error();
     }
 
-    private boolean isExported(
+    private ExportOutcome tryExport(
             RequestContext context, PushTelemetryRequest request, PushAdmission admission) {
         byte[] metrics;
         try {
             metrics = decompressed(request);
-        } catch (MalformedCompressionException
-                | DecompressionLimitException
-                | CodecUnavailableException e) {
+        } catch (DecompressionLimitException e) {
             logDecodeFailure(context, e);
-            return false;
+            return ExportOutcome.TOO_LARGE;
+        } catch (MalformedCompressionException | CodecUnavailableException e) {
+            logDecodeFailure(context, e);
+            return ExportOutcome.MALFORMED;
         }
         var push =
                 new Push(
@@ -139,9 +140,7 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
                         admission.intervalMs(),
                         metrics);
         ReceiverPlugins plugins = receivers.get();
-        if (plugins != null && !plugins.export(push)) {
-            return false;
-        }
+        boolean isReceived = plugins == null || plugins.export(push);
         try {
             store(push, admission);
         } catch (MalformedMetricsException e) {
@@ -149,10 +148,10 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
             // other formats.
             if (plugins == null) {
                 logDecodeFailure(context, e);
-                return false;
+                return ExportOutcome.MALFORMED;
             }
         }
-        return true;
+        return isReceived ? ExportOutcome.EXPORTED : ExportOutcome.PLUGIN_FAILED;
     }
 
     /// Stores the pushed values. Only metrics that a subscription requests are kept, because any

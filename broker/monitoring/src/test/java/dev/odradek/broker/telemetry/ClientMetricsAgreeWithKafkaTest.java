@@ -44,6 +44,9 @@ import org.junit.jupiter.api.Test;
 
 /// Sends random subscription and push requests, both on and off schedule, to Kafka's implementation
 /// and to Odradek's. The responses must be identical, including the subscription ID.
+///
+/// [ClientMetricsTest] covers the cases in which Kafka 4.4.0 locks a client out: a push that is too
+/// large only after decompression, and the pushes after a last one that was rejected.
 class ClientMetricsAgreeWithKafkaTest {
     private static final int CLIENTS = 3;
     private static final int BYTES_MAX = 2_000;
@@ -98,6 +101,7 @@ class ClientMetricsAgreeWithKafkaTest {
         private final PushTelemetryHandler pushHandler =
                 new PushTelemetryHandler(ours, fixture.tasks.pool("pushes", 1));
         private final List<byte[]> payloads = new ArrayList<>();
+        private int connections;
 
         private final class VirtualTime implements Time {
             @Override
@@ -125,10 +129,10 @@ class ClientMetricsAgreeWithKafkaTest {
         @SuppressWarnings("try") // Kafka's close() declares Exception.
         void run(long seed, Set<Short> seen) throws Exception {
             var random = new Random(seed);
-            var full = TestPushes.metrics(TestPushes.gauge("x".repeat(BYTES_MAX), 1));
+
             payloads.add(new byte[0]);
             payloads.add(new byte[BYTES_MAX + 1]);
-            payloads.add(TestPushes.compressed(full, CompressionType.ZSTD));
+
             for (CompressionType type : CompressionType.values()) {
                 payloads.add(
                         TestPushes.compressed(
@@ -145,7 +149,7 @@ class ClientMetricsAgreeWithKafkaTest {
                     List<Client> clients = new ArrayList<>();
                     for (int i = 0; i < CLIENTS; i++) {
                         clients.add(
-                                new Client(new Uuid(i, random.nextLong()), connection(i, round)));
+                                new Client(new Uuid(i, random.nextLong()), connection(50_000 + i)));
                     }
                     for (int step = 0; step < STEPS; step++) {
                         fixture.tasks.runForMs(random.nextInt(PAUSE_MS_MAX));
@@ -153,15 +157,7 @@ class ClientMetricsAgreeWithKafkaTest {
                         Client client = clients.get(random.nextInt(CLIENTS));
                         switch (random.nextInt(20)) {
                             case 0 -> subscribe(theirs, random);
-                            case 1 -> {
-                                theirs.connectionDisconnectListener()
-                                        .onDisconnect(client.connection.id());
-                                client.connection.closed();
-                                client.connection =
-                                        connection(
-                                                clients.indexOf(client),
-                                                ROUNDS + STEPS * round + step);
-                            }
+                            case 1 -> reconnect(theirs, client);
                             case 2, 3, 4, 5, 6, 7 -> getSubscriptions(theirs, client, description);
                             default -> seen.add(push(theirs, client, random, description));
                         }
@@ -170,8 +166,14 @@ class ClientMetricsAgreeWithKafkaTest {
             }
         }
 
-        private ConnectionState connection(int client, int number) {
-            return fixture.connection("h:1-h:" + (50_000 + client) + "-loop-" + number);
+        private ConnectionState connection(int port) {
+            return fixture.connection("h:1-h:" + port + "-loop-" + connections++);
+        }
+
+        private void reconnect(ClientMetricsManager theirs, Client client) {
+            theirs.connectionDisconnectListener().onDisconnect(client.connection.id());
+            client.connection.closed();
+            client.connection = connection(client.connection.clientPort());
         }
 
         private void subscribe(ClientMetricsManager theirs, Random random) {
@@ -244,8 +246,8 @@ class ClientMetricsAgreeWithKafkaTest {
                     (byte)
                             switch (payload) {
                                 case 0, 1 -> random.nextInt(6);
-                                case 2 -> CompressionType.ZSTD.id;
-                                default -> random.nextInt(8) == 0 ? 1 : payload - 3;
+
+                                default -> random.nextInt(8) == 0 ? 1 : payload - 2;
                             };
             boolean terminating = random.nextInt(12) == 0;
             Uuid id = random.nextInt(30) == 0 ? new Uuid(0, random.nextInt(2)) : client.id;
@@ -277,6 +279,9 @@ class ClientMetricsAgreeWithKafkaTest {
             fixture.tasks.runDue();
 
             assertThat(reply.get().errorCode()).as(description).isEqualTo(expected);
+            if (terminating) {
+                reconnect(theirs, client);
+            }
             return expected;
         }
     }

@@ -200,10 +200,7 @@ class ClientMetricsTest {
         assertThat(values()).extracting(ClientMetric::name).containsExactly("some");
         fixture.tasks.runForMs(INTERVAL_MS);
         assertThat(push(subscription, codec, compressed(bomb, codec)))
-                .isEqualTo(
-                        codec == CompressionType.NONE
-                                ? ErrorCode.TELEMETRY_TOO_LARGE
-                                : ErrorCode.INVALID_RECORD);
+                .isEqualTo(ErrorCode.TELEMETRY_TOO_LARGE);
     }
 
     @Test
@@ -222,12 +219,44 @@ class ClientMetricsTest {
     }
 
     @Test
-    void discardsPushThatPluginRejects() {
+    void failureOfAPluginIsCountedButNotReturned() {
         clients = of(1 << 20, _ -> false);
 
         assertThat(push(getSubscriptions(context, Uuid.ZERO), metrics(gauge("some", 1))))
-                .isEqualTo(ErrorCode.INVALID_RECORD);
-        assertThat(values()).isEmpty();
+                .isEqualTo(ErrorCode.NONE);
+        assertThat(values()).hasSize(1);
+        assertThat(clients.counts().getFirst().exportErrors()).isOne();
+    }
+
+    @Test
+    void onlyAnAdmittedLastPushEndsTheClient() {
+        var subscription = getSubscriptions(context, Uuid.ZERO);
+        var last =
+                new PushTelemetryRequest()
+                        .clientInstanceId(subscription.clientInstanceId())
+                        .terminating(true);
+
+        assertThat(clients.admit(context, last).error())
+                .isEqualTo(ErrorCode.UNKNOWN_SUBSCRIPTION_ID);
+        last.subscriptionId(subscription.subscriptionId());
+        assertThat(clients.admit(context, last).error()).isEqualTo(ErrorCode.NONE);
+        assertThat(clients.admit(context, last).error()).isEqualTo(ErrorCode.INVALID_REQUEST);
+    }
+
+    @Test
+    void rejectsReservedInstanceId() {
+        assertThat(getSubscriptions(context, new Uuid(0, 1)).errorCode())
+                .isEqualTo(ErrorCode.INVALID_REQUEST.code());
+    }
+
+    @Test
+    void patternMayContainEqualsSign() {
+        fixture.subscribe(clients, "all", Map.of("metrics", "a", "match", "client_id=team=a.*"));
+
+        assertThat(
+                        getSubscriptions(TestPushes.request(connection, "team=app"), Uuid.ZERO)
+                                .requestedMetrics())
+                .containsExactly("a");
     }
 
     @Test

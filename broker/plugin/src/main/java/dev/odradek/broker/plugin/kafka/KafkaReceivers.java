@@ -56,6 +56,7 @@ final class KafkaReceivers implements ReceiverPlugins {
                         AuthorizerRequestContext.of(
                                 Client.of(push.request(), ApiKey.PUSH_TELEMETRY), config));
         var payload = new Payload(push);
+        boolean succeeded = true;
         for (Receiver each : receivers) {
             try {
                 var _ =
@@ -67,13 +68,11 @@ final class KafkaReceivers implements ReceiverPlugins {
             } catch (RuntimeException | Error e) {
                 each.plugin()
                         .logFailure(
-                                "the export of client metrics",
-                                "that client stops pushing metrics",
-                                e);
-                return false;
+                                "the export of client metrics", "the plug-in misses this push", e);
+                succeeded = false;
             }
         }
-        return true;
+        return succeeded;
     }
 
     private record Context(

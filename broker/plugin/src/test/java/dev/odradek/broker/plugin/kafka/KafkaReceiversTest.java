@@ -201,12 +201,12 @@ class KafkaReceiversTest {
     }
 
     @Test
-    void failingReceiverStopsExport() {
+    void failingReceiverDoesNotKeepPushFromOthers() {
         ReceiverPlugins receivers = requireNonNull(receivers(Newer.class, Older.class));
         EVENTS.clear();
 
         assertThat(receivers.export(push("bug"))).isFalse();
-        assertThat(EVENTS).hasSize(1);
+        assertThat(EVENTS).contains("Newer every 700 ms by bug");
     }
 
     @Test
