@@ -255,7 +255,8 @@ sealed interface FetchContext {
         }
     }
 
-    /// The first request of a session.
+    /// The first request of a session. A consumer gets no session unless it may read one of the
+    /// partitions.
     record Full(
             FetchSessions sessions,
             List<SessionPartition> all,
@@ -272,9 +273,15 @@ sealed interface FetchContext {
         @Override
         public FetchResponse buildResponse(List<PartitionRead> reads, ReadBound bound) {
             var response = new FetchResponse().responses(grouped(reads));
-            FetchSession session = sessions.create(follower, byTopicId, all.size(), nowMs);
+            long unknown = follower ? 0 : reads.stream().filter(PartitionRead::isUnknown).count();
+            if (!follower && unknown == all.size()) {
+                return response;
+            }
+            FetchSession session =
+                    sessions.create(follower, byTopicId, unknown > 0 ? 0 : all.size(), nowMs);
             if (session != null) {
                 session.begin(all, pipeline);
+                session.countUnknown(reads);
                 reads.forEach(read -> read.partition().markSent(read.data()));
                 response.sessionId(sessions.makeRoomFor(session, nowMs) ? session.id() : 0);
             }

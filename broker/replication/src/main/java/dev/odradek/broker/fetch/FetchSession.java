@@ -67,6 +67,9 @@ final class FetchSession {
     @GuardedBy("this")
     private long heapBytes;
 
+    @GuardedBy("this")
+    private int unknownPartitions;
+
     private final AtomicLong changes = new AtomicLong();
     private volatile @Nullable PartitionListener waiting;
     private volatile @Nullable FetchPipeline pipeline;
@@ -139,7 +142,8 @@ final class FetchSession {
         }
     }
 
-    /// @param cacheBytes the total of [#heapBytes] in the cache, which the session keeps up to date
+    /// @param cacheBytes the total of [#heapBytes] of the sessions of followers, or of consumers,
+    ///   which the session keeps up to date
     FetchSession(int id, boolean follower, boolean byTopicId, AtomicLong cacheBytes, long nowMs) {
         this.cacheBytes = cacheBytes;
         this.id = id;
@@ -173,6 +177,30 @@ final class FetchSession {
         return partitions.size();
     }
 
+    /// Whether this is a consumer's session with a partition that [was
+    /// unknown][PartitionRead#isUnknown] at its last read. A client can name any number of those
+    /// without a permission, so such a session yields to all others.
+    synchronized boolean isExpendable() {
+        return !follower && unknownPartitions > 0;
+    }
+
+    /// Records which of the partitions are unknown.
+    synchronized void countUnknown(List<PartitionRead> reads) {
+        for (PartitionRead read : reads) {
+            if (!read.partition().isForgotten()) {
+                setUnknown(read.partition(), read.isUnknown());
+            }
+        }
+    }
+
+    @GuardedBy("this")
+    private void setUnknown(SessionPartition partition, boolean isUnknown) {
+        if (partition.isUnknown() != isUnknown) {
+            partition.setUnknown(isUnknown);
+            unknownPartitions += isUnknown ? 1 : -1;
+        }
+    }
+
     synchronized List<FetchKey> keys() {
         return List.copyOf(partitions.keySet());
     }
@@ -182,15 +210,14 @@ final class FetchSession {
         return SessionPartition.capacityBytes(partitions.values(), bytesMax);
     }
 
-    /// Returns the estimated heap of a consumer's open session. That of a follower counts as 0,
-    /// because the partitions of this broker bound it.
+    /// Returns the estimated heap of the session, or 0 once it is closed.
     synchronized long heapBytes() {
         return heapBytes;
     }
 
     @GuardedBy("this")
     private void weigh(FetchKey key, int sign) {
-        if (!follower && !closed) {
+        if (!closed) {
             int bytes = sign * (PARTITION_BYTES + 2 * key.topic().length());
             heapBytes += bytes;
             cacheBytes.addAndGet(bytes);
@@ -314,6 +341,7 @@ final class FetchSession {
             SessionPartition removed = partitions.remove(key);
             if (removed != null) {
                 weigh(key, -1);
+                setUnknown(removed, false);
                 removed.forget();
                 countFetchesOf(List.of(removed));
             }
@@ -364,6 +392,7 @@ final class FetchSession {
     /// once, only the later one is notified; the earlier one would fail with an invalid epoch
     /// anyway.
     synchronized void await(PartitionListener fetch, List<PartitionRead> reads, ReadBound bound) {
+        countUnknown(reads);
         watchAndMarkQuiet(reads, bound);
         waiting = fetch;
     }
@@ -437,6 +466,7 @@ final class FetchSession {
                 changed.serveLast(read.partition());
             }
         }
+        countUnknown(reads);
         watchAndMarkQuiet(reads, bound);
         return included;
     }

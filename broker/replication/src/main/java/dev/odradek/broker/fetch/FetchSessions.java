@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// eviction time. An abandoned session costs at most one slot. Source: KIP-227, Kafka's
 /// FetchSessionCacheShard.
 ///
-/// The sessions of consumers also have a limit for their heap, because a client chooses their size.
+/// A client chooses the size of its session, so the sessions of consumers also have a limit for
+/// their heap. Those of followers have a separate one, which real replicas stay far below. An
+/// [expendable][FetchSession#isExpendable] session can be evicted for a slot or for heap at any
+/// time.
 ///
 /// Thread-safe. Only session creation and eviction take the monitor.
 public final class FetchSessions {
@@ -24,7 +27,8 @@ public final class FetchSessions {
     private final int slots;
     private final long evictionMs;
     private final long heapBytesMax;
-    private final AtomicLong heapBytes = new AtomicLong();
+    private final AtomicLong consumerBytes = new AtomicLong();
+    private final AtomicLong followerBytes = new AtomicLong();
     private final RandomGenerator random;
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
     private Runnable onEviction = () -> {};
@@ -79,7 +83,7 @@ public final class FetchSessions {
 
     /// Creates a session if there is room.
     ///
-    /// @param size the number of partitions that it will hold
+    /// @param size the number of partitions that it will hold; 0 if it will be expendable
     /// @return null if the fetcher must continue without a session
     @Nullable FetchSession create(boolean follower, boolean byTopicId, int size, long nowMs) {
         Rejection last = rejection;
@@ -96,27 +100,33 @@ public final class FetchSessions {
         if (sessions.size() >= slots && !evictFor(follower, size, nowMs)) {
             return null;
         }
-        var session = new FetchSession(freeId(), follower, byTopicId, heapBytes, nowMs);
+        var session = new FetchSession(freeId(), follower, byTopicId, heapBytes(follower), nowMs);
         sessions.put(session.id(), session);
         rejection = null;
         return session;
     }
 
-    /// Evicts sessions until the heap limit holds, after a session may have grown. Idle sessions go
-    /// first, then those of more than twice its size, and then the session itself.
+    /// Evicts sessions until the heap limit holds, after a session may have grown. Idle and
+    /// expendable sessions go first, then those of more than twice its size, and then the session
+    /// itself.
     ///
     /// @return false if the fetcher must continue without the session
     boolean makeRoomFor(FetchSession grown, long nowMs) {
-        return grown.isFollower() || heapBytes.get() <= heapBytesMax || shrink(grown, nowMs);
+        return heapBytes(grown.isFollower()).get() <= heapBytesMax || shrink(grown, nowMs);
+    }
+
+    private AtomicLong heapBytes(boolean follower) {
+        return follower ? followerBytes : consumerBytes;
     }
 
     private synchronized boolean shrink(FetchSession grown, long nowMs) {
-        while (heapBytes.get() > heapBytesMax) {
+        while (heapBytes(grown.isFollower()).get() > heapBytesMax) {
             FetchSession victim = grown;
             long victimBytes = 2 * grown.heapBytes();
             for (FetchSession session : sessions.values()) {
-                long bytes = session.heapBytes();
-                if (bytes > 0 && nowMs - session.lastUsedMs() > evictionMs) {
+                long bytes = session.isFollower() == grown.isFollower() ? session.heapBytes() : 0;
+                if (bytes > 0
+                        && (session.isExpendable() || nowMs - session.lastUsedMs() > evictionMs)) {
                     bytes = Long.MAX_VALUE;
                 }
                 if (bytes > victimBytes) {
@@ -146,8 +156,11 @@ public final class FetchSessions {
             boolean isOldEnough = nowMs - session.createdMs() > evictionMs;
             long sinceMs = isOldEnough ? session.lastUsedMs() : session.createdMs();
             unchangedMs = Math.min(unchangedMs, evictionMs - (nowMs - sinceMs));
-            Priority priority = new Priority(session.isFollower(), session.size(), session.id());
-            if ((isOldEnough || (follower && !session.isFollower()))
+            boolean isExpendable = session.isExpendable();
+            Priority priority =
+                    new Priority(
+                            session.isFollower(), isExpendable ? 0 : session.size(), session.id());
+            if ((isOldEnough || isExpendable || (follower && !session.isFollower()))
                     && priority.compareTo(lowestPriority) < 0) {
                 lowest = session;
                 lowestPriority = priority;

@@ -35,6 +35,7 @@ final class SessionPartition {
     private volatile @Nullable Quiet quiet;
     private volatile boolean isListed;
     private volatile boolean isForgotten;
+    private boolean isUnknown;
     private long turn;
     private long sentHighWatermark = NEVER_SENT;
     private long sentLogStartOffset = NEVER_SENT;
@@ -150,6 +151,15 @@ final class SessionPartition {
 
     void setTurn(long next) {
         turn = next;
+    }
+
+    /// Whether the last read found the partition unknown, or hidden from the fetcher.
+    boolean isUnknown() {
+        return isUnknown;
+    }
+
+    void setUnknown(boolean unknown) {
+        isUnknown = unknown;
     }
 
     boolean isForgotten() {

@@ -14,6 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class FetchContextTest {
     private FetchSessions sessions = new FetchSessions(10, 100, new Random(5));
@@ -59,6 +62,50 @@ class FetchContextTest {
         var later = FetchContext.open(sessions, request(0, 0, 0, 1, 2), null, false, false, 0, 101);
         assertThat(respond(later).sessionId()).isPositive();
         assertThat(sessions.get(idle)).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {
+                "TOPIC_AUTHORIZATION_FAILED",
+                "UNKNOWN_TOPIC_OR_PARTITION",
+                "UNKNOWN_TOPIC_ID"
+            })
+    void consumerThatCanReadNoPartitionGetsNoSession(ErrorCode error) {
+        errors[0] = error;
+
+        assertThat(respond(request(0, 0, 0)).sessionId()).isZero();
+        assertThat(respond(request(0, 0)).sessionId()).isZero();
+    }
+
+    /// The cache has one slot, or heap for three partitions.
+    @ParameterizedTest
+    @CsvSource({"1, 10000", "10, 800"})
+    void sessionWithAnUnknownPartitionYieldsToOthers(int slots, long heapBytes) {
+        sessions = new FetchSessions(slots, 100, heapBytes, new Random(5));
+        errors[1] = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+        int padded = respond(request(0, 0, 0)).sessionId();
+        assertThat(respond(request(padded, 1, 1)).sessionId()).isEqualTo(padded);
+
+        assertThat(respond(request(0, 0, 2, 3)).sessionId()).isPositive();
+
+        assertThat(sessions.get(padded)).isNull();
+        assertThat(respond(request(0, 0, 0, 1, 2)).sessionId()).isZero();
+    }
+
+    @Test
+    void sessionIsProtectedAgainOnceItsPartitionsAreKnownOrForgotten() {
+        errors[1] = errors[2] = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+        int id = respond(request(0, 0, 0, 1, 2)).sessionId();
+        errors[1] = ErrorCode.NONE;
+        FetchRequest forgetting = request(id, 1);
+        forgetting
+                .forgottenTopicsData()
+                .add(new FetchRequest.ForgottenTopic().topic("t").partitions(List.of(2)));
+
+        respond(forgetting);
+
+        assertThat(sessions.get(id)).isNotNull().matches(session -> !session.isExpendable());
     }
 
     private FetchContext open(FetchRequest request) {

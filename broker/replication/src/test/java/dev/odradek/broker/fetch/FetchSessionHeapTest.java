@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests the heap limit of consumers' sessions, which has room for six partitions.
+/// Tests the heap limits of sessions, each of which has room for six partitions.
 class FetchSessionHeapTest {
     private static final long EVICTION_MS = 100;
     private static final long PARTITION_BYTES = 252;
@@ -56,6 +56,15 @@ class FetchSessionHeapTest {
 
         assertThat(isOpen(open(false, 2, 0))).isFalse();
         assertThat(isOpen(large)).isTrue();
+    }
+
+    @Test
+    void followersHaveALimitOfTheirOwn() {
+        FetchSession consumer = open(false, 6, 0);
+        FetchSession follower = open(true, 6, 0);
+
+        assertThat(Stream.of(consumer, follower, open(true, 7, 0)).map(this::isOpen))
+                .containsExactly(true, true, false);
     }
 
     @Test
