@@ -165,6 +165,16 @@ class BadFramesTest {
         }
     }
 
+    @Test
+    void ignoresTheRestOfTheHeaderOfAnUnknownApiVersionsVersion() throws IOException {
+        RawClient client = node.client();
+
+        // Unlike in today's header, no tagged fields follow the client ID.
+        client.send(header1((short) 18, (short) 99, 77));
+
+        assertThat(client.receive()).isEqualTo(KafkaBytes.unsupportedApiVersions(77));
+    }
+
     @ParameterizedTest
     @CsvSource({"'', 1", "a b, 1", "-a, 1", "a, ''", "a, 1;2", "ä, 1"})
     void rejectsSoftwareNamesThatKafkaRejects(String name, String version) throws IOException {

@@ -27,6 +27,11 @@ import org.slf4j.LoggerFactory;
 public final class RequestDispatcher {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(RequestDispatcher.class));
     private static final short UNSUPPORTED_VERSION_BODY = 0;
+
+    /// The header with the fields that all later ones begin with. The rest of an unknown version's
+    /// header may have any layout.
+    private static final short COMMON_HEADER_VERSION = 1;
+
     private static final int KEY_AND_VERSION_BYTES = 2 * Short.BYTES;
 
     private final NodeHeap heap;
@@ -163,7 +168,10 @@ public final class RequestDispatcher {
         try {
             RequestWeight weight = weigh(connection, slot);
             var reader = new MessageReader(frame, weight);
-            var header = RequestHeader.read(reader, route.requestHeaderVersion(version));
+            var header =
+                    RequestHeader.read(
+                            reader,
+                            served ? route.requestHeaderVersion(version) : COMMON_HEADER_VERSION);
             if (!served) {
                 slot.releaseFrame();
                 slot.respond(unsupportedApiVersions(header.correlationId(), route.versions()));
