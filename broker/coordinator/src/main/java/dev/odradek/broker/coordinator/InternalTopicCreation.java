@@ -89,7 +89,7 @@ public final class InternalTopicCreation implements StreamsTopicCreator {
             var denied = new TreeSet<String>();
             topics.forEach(topic -> denied.add(topic.name()));
             if (member instanceof RequestClient(RequestContext context)) {
-                denied.removeAll(creatable.allowed(context, Set.copyOf(denied)));
+                denied.removeAll(creatable.allowed(context, new TreeSet<>(denied)));
                 if (!denied.isEmpty()) {
                     return "Unauthorized to CREATE on topics " + String.join(", ", denied) + ".";
                 }

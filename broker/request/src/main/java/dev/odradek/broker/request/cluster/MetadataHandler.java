@@ -15,6 +15,7 @@ import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.MetadataMessages;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.MetadataRequest;
@@ -193,7 +194,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
             ClusterImage image, MetadataRequest request, short version) {
         List<MetadataRequestTopic> topics = named(request, version);
         if (topics != null) {
-            return topics.size() <= 1 ? topics : new LinkedHashSet<>(topics);
+            return MetadataMessages.distinct(topics);
         }
         List<MetadataRequestTopic> allTopics = new ArrayList<>(image.topics().size());
         for (TopicImage topic : image.topics().byName().values()) {

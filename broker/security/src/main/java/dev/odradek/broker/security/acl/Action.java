@@ -2,6 +2,7 @@ package dev.odradek.broker.security.acl;
 
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ResourceType;
+import java.util.Comparator;
 
 /// An operation on one resource, to be authorized.
 ///
@@ -11,7 +12,15 @@ public record Action(
         ResourceType resource,
         String name,
         Purpose purpose,
-        int referenceCount) {
+        int referenceCount)
+        implements Comparable<Action> {
+    private static final Comparator<Action> ORDER =
+            Comparator.comparing(Action::name)
+                    .thenComparing(Action::resource)
+                    .thenComparing(Action::operation)
+                    .thenComparing(Action::purpose)
+                    .thenComparingInt(Action::referenceCount);
+
     /// The reason for the check, which determines the log level of the result. Source: Kafka's
     /// Action.logIfAllowed and logIfDenied.
     public enum Purpose {
@@ -25,5 +34,12 @@ public record Action(
 
     Action(AclOperation operation, ResourceType resource, String name, Purpose purpose) {
         this(operation, resource, name, purpose, 1);
+    }
+
+    /// Orders the keys of a hash table's bucket, which stays fast if a client chooses colliding
+    /// names.
+    @Override
+    public int compareTo(Action other) {
+        return ORDER.compare(this, other);
     }
 }

@@ -7,9 +7,9 @@ import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The read permissions of one fetch request. A consumer is authorized per topic, a follower for
@@ -108,7 +108,7 @@ final class FetchAccess implements FetchAuthorization {
         names.forEach(name -> results.put(name, ErrorCode.UNKNOWN_SERVER_ERROR));
         try {
             request.preauthorize(operation, type, Action.Purpose.ACCESS, names, name -> name);
-            for (String name : Set.copyOf(names)) {
+            for (String name : new HashSet<>(names)) {
                 results.put(
                         name,
                         request.isAllowed(operation, type, name)

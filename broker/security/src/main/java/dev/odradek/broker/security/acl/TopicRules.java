@@ -18,6 +18,7 @@ import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.PrivilegedConfigs;
 import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.MetadataMessages;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreatePartitionsRequest;
 import dev.odradek.wire.message.CreatePartitionsResponse;
@@ -32,9 +33,7 @@ import dev.odradek.wire.message.MetadataRequest.MetadataRequestTopic;
 import dev.odradek.wire.message.MetadataResponse;
 import dev.odradek.wire.message.MetadataResponse.MetadataResponseTopic;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -148,17 +147,13 @@ final class TopicRules {
             CheckedRequest<MetadataRequest, MetadataResponse> request,
             List<MetadataRequestTopic> topics,
             Predicate<String> isAllowed) {
-        Set<MetadataResponseTopic> denied = new LinkedHashSet<>();
+        List<MetadataRequestTopic> denied = new ArrayList<>();
         topics.removeIf(topic -> {
             String name = name(request, topic);
             if (name == null || isAllowed.test(name)) {
                 return false;
             }
-            denied.add(
-                    new MetadataResponseTopic()
-                            .name(topic.name())
-                            .topicId(topic.topicId())
-                            .errorCode(AUTHORIZATION_FAILED));
+            denied.add(topic);
             return true;
         });
         if (denied.isEmpty()) {
@@ -171,7 +166,16 @@ final class TopicRules {
             request.onResponse(response ->
                     response.topics().removeIf(topic -> topic.errorCode() != AUTHORIZATION_FAILED));
         }
-        request.onResponse(response -> response.topics().addAll(denied));
+        request.onResponse(response -> {
+            for (MetadataRequestTopic topic : MetadataMessages.distinct(denied)) {
+                response.topics()
+                        .add(
+                                new MetadataResponseTopic()
+                                        .name(topic.name())
+                                        .topicId(topic.topicId())
+                                        .errorCode(AUTHORIZATION_FAILED));
+            }
+        });
     }
 
     // DescribeTopicPartitions.
