@@ -6,10 +6,19 @@ import java.util.Optional;
 public final class TopicNames {
     private static final int LENGTH_MAX = 249;
 
+    /// The limit of most file systems for the name of a file.
+    private static final int FILE_NAME_LENGTH_MAX = 255;
+
     private TopicNames() {}
 
     public static boolean isLegal(String name) {
         return validationError(name).isEmpty();
+    }
+
+    /// Whether a log directory can hold the partition. The longest legal names leave room for five
+    /// digits.
+    public static boolean fitsDirectoryName(String name, int partition) {
+        return new TopicPartition(name, partition).toString().length() <= FILE_NAME_LENGTH_MAX;
     }
 
     /// Returns Kafka's error message for an illegal name, or empty for a legal one.

@@ -531,6 +531,15 @@ public final class TopicControl {
                             + request.count()
                             + " would not be an increase.");
         }
+        if (!TopicNames.fitsDirectoryName(topic.name(), request.count() - 1)) {
+            return new ApiError(
+                    ErrorCode.INVALID_PARTITIONS,
+                    "The name of topic "
+                            + topic.name()
+                            + " is too long for "
+                            + request.count()
+                            + " partitions: brokers could not create the directory of the last one.");
+        }
         ApiError unsafe = InternalTopicChecks.addPartitions(view.image(), files, topic.name());
         if (unsafe.isFailure()) {
             return unsafe;
@@ -550,7 +559,7 @@ public final class TopicControl {
         if (exceeded.isFailure()) {
             return exceeded;
         }
-        int factor = topic.partitions().firstEntry().getValue().replicas().size();
+        int factor = replicationFactor(topic, request);
         List<List<Integer>> placed = new ArrayList<>();
         if (assignments == null) {
             switch (place(view, additional, factor)) {
@@ -582,6 +591,18 @@ public final class TopicControl {
         }
         records.addAll(added);
         return ApiError.NONE;
+    }
+
+    /// Returns the replication factor that partition 0 has once its reassignment, if any, is
+    /// complete. Until then it lists the old and the new replicas. Kafka expects that many in a
+    /// manual assignment, so a client may also give those.
+    private static int replicationFactor(TopicImage topic, CreatePartitionsTopic request) {
+        PartitionRegistration first = topic.partitions().firstEntry().getValue();
+        int listed = first.replicas().size();
+        var assignments = request.assignments();
+        return assignments != null && assignments.getFirst().brokerIds().size() == listed
+                ? listed
+                : listed - first.removingReplicas().size();
     }
 
     private ReplicaPlacer.Placement place(ClusterView view, int count, int factor) {

@@ -76,6 +76,38 @@ class TopicControlTest {
     }
 
     @Test
+    void rejectsPartitionWhoseDirectoryNameWouldBeTooLong() {
+        String name = "t".repeat(249);
+        cluster.create(name, 1, 1);
+        for (int count = 10_000; count <= 100_000; count += 10_000) {
+            assertThat(grow(increaseTo(name, count))).isZero();
+        }
+
+        assertThat(grow(increaseTo(name, 100_001))).isEqualTo(code(ErrorCode.INVALID_PARTITIONS));
+    }
+
+    @Test
+    void partitionAddedDuringAReassignmentGetsTheTargetReplicationFactor() {
+        cluster.create(TestCluster.assigned("t", TestCluster.assignment(0, 1, 2)));
+        cluster.reassign("t", List.of(3, 4));
+
+        assertThat(grow(increaseTo("t", 2))).isZero();
+
+        assertThat(cluster.partition("t", 1).replicas()).hasSize(2);
+        for (List<Integer> brokers : List.of(List.of(1, 2), List.of(1, 2, 3, 4))) {
+            var manual =
+                    new CreatePartitionsRequest.CreatePartitionsAssignment().brokerIds(brokers);
+            assertThat(addPartitions(increaseTo("t", 3).assignments(List.of(manual))))
+                    .containsExactly(code(ErrorCode.NONE));
+        }
+    }
+
+    private short grow(CreatePartitionsTopic topic) {
+        var request = new CreatePartitionsRequest().topics(List.of(topic));
+        return cluster.call(Apis.CREATE_PARTITIONS, request).results().getFirst().errorCode();
+    }
+
+    @Test
     void limitsNewPartitionsAcrossAllTopicsOfARequest() {
         cluster.create("a", 1, 1);
         cluster.create("b", 1, 1);
