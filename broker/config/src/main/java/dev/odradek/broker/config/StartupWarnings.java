@@ -4,6 +4,7 @@ import dev.odradek.broker.config.setting.Password;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SupportLevel;
+import dev.odradek.broker.config.table.LaterKafkaSettings;
 import dev.odradek.broker.config.table.MetricSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.QuotaSettings;
@@ -34,8 +35,11 @@ final class StartupWarnings {
         List<String> notPerListener = new ArrayList<>();
         for (Map.Entry<String, String> entry : config.fileValues().entrySet()) {
             String name = entry.getKey();
-            Setting<?> setting = Settings.find(Scope.BROKER, BrokerSynonyms.baseName(name));
-            if (setting == null) {
+            String baseName = BrokerSynonyms.baseName(name);
+            Setting<?> setting = Settings.find(Scope.BROKER, baseName);
+            if (LaterKafkaSettings.NO_EFFECT_REASONS.get(baseName) instanceof String reason) {
+                ineffectiveByReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name);
+            } else if (setting == null) {
                 if (!belongsToPlugin(config, name) && !name.equals(DownConversion.BROKER_SETTING)) {
                     unknown.add(describeUnknown(name, entry.getValue()));
                 }

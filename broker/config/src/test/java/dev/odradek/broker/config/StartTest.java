@@ -80,6 +80,21 @@ public class StartTest {
                 .doesNotContain("secret");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "max.partitions.per.fetch.session",
+                "message.max.array.length",
+                "listener.name.plaintext.ssl.max.net.write.buffer.bytes"
+            })
+    void explainsWhySettingOfALaterKafkaHasNoEffect(String name) {
+        assertThat(with(name, "100000").startupWarnings())
+                .singleElement()
+                .asString()
+                .startsWith("Settings have no effect because")
+                .endsWith(name);
+    }
+
     @Test
     void omitsSuggestionWhenNoSettingIsSimilar() {
         assertThat(with("my.own.thing", "4").startupWarnings())

@@ -84,6 +84,9 @@ class SettingsPageTest {
                                                 .map(setting -> code(setting.name()))
                                                 .sorted()
                                                 .collect(joining(", ")))));
+        new TreeMap<>(LaterKafkaSettings.NO_EFFECT_REASONS)
+                .forEach(
+                        (name, reason) -> table.append(row(reason, code(name) + " (Kafka 4.4.1)")));
         return table.toString();
     }
 
