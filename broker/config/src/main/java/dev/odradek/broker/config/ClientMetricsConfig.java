@@ -1,5 +1,6 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.base.text.BoundedRegexMatcher;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.ClientMetricsSettings;
 import java.util.HashMap;
@@ -71,7 +72,7 @@ public record ClientMetricsConfig(
                 return null;
             }
             try {
-                return new Condition(parts[0].trim(), Pattern.compile(parts[1].trim()));
+                return new Condition(parts[0].trim(), BoundedRegexMatcher.compile(parts[1].trim()));
             } catch (PatternSyntaxException _) {
                 return null;
             }
