@@ -96,7 +96,7 @@ final class ConsumerRecords {
                 value.clientId(),
                 value.clientHost(),
                 value.rebalanceTimeoutMs(),
-                Set.copyOf(value.subscribedTopicNames()),
+                new HashSet<>(value.subscribedTopicNames()),
                 value.subscribedTopicRegex(),
                 value.serverAssignor(),
                 value.classicMemberMetadata());
@@ -179,7 +179,7 @@ final class ConsumerRecords {
     }
 
     static ResolvedRegex regex(ConsumerGroupRegularExpressionValue value) {
-        return new ResolvedRegex(Set.copyOf(value.topics()), value.version(), value.timestamp());
+        return new ResolvedRegex(new HashSet<>(value.topics()), value.version(), value.timestamp());
     }
 
     static CoordinatorRecord regexTombstone(String groupId, String regex) {

@@ -1,5 +1,6 @@
 package dev.odradek.groups.consumer;
 
+import dev.odradek.groups.heartbeat.ClientKeys;
 import dev.odradek.wire.coordinator.ConsumerGroupMemberMetadataValue.ClassicMemberMetadata;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ record MemberProfile(
             new MemberProfile(null, null, "", "", -1, Set.of(), "", null, null);
 
     MemberProfile {
-        topics = Set.copyOf(topics);
+        topics = ClientKeys.freeze(topics);
     }
 
     boolean hasRegex() {

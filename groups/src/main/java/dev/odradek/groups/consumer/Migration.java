@@ -163,7 +163,7 @@ final class Migration {
                 member.clientId(),
                 member.clientHost(),
                 member.rebalanceTimeoutMs(),
-                subscription == null ? Set.of() : Set.copyOf(subscription.topics()),
+                subscription == null ? Set.of() : new HashSet<>(subscription.topics()),
                 "",
                 null,
                 classicMetadata(member.sessionTimeoutMs(), member.protocols()));

@@ -10,6 +10,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ final class RegexSubscriptions {
         group.isResolving(true);
         resolver.resolve(
                 member,
-                Set.copyOf(subscribed),
+                new TreeSet<>(subscribed),
                 resolved ->
                         executor.submit(
                                 ResponseFuture.IGNORED, next -> onResolved(group, resolved, next)));

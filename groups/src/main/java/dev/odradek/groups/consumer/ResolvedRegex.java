@@ -1,5 +1,6 @@
 package dev.odradek.groups.consumer;
 
+import dev.odradek.groups.heartbeat.ClientKeys;
 import java.util.Set;
 
 /// The topics that match a regular expression.
@@ -8,6 +9,6 @@ import java.util.Set;
 /// @param atMs the wall-clock time of the resolution
 record ResolvedRegex(Set<String> topics, long version, long atMs) {
     ResolvedRegex {
-        topics = Set.copyOf(topics);
+        topics = ClientKeys.freeze(topics);
     }
 }

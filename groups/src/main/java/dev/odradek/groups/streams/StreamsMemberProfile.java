@@ -1,5 +1,6 @@
 package dev.odradek.groups.streams;
 
+import dev.odradek.groups.heartbeat.ClientKeys;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ record StreamsMemberProfile(
             new StreamsMemberProfile(null, null, "", "", -1, -1, "", null, Map.of());
 
     StreamsMemberProfile {
-        clientTags = Map.copyOf(clientTags);
+        clientTags = ClientKeys.freeze(clientTags);
     }
 
     /// Returns whether the two profiles are equal in everything that can affect an assignment.
