@@ -8,7 +8,7 @@ import dev.odradek.wire.metadata.AccessControlEntryRecord;
 /// @param resourceType a [ResourceType] code
 /// @param patternType a [PatternType] code
 /// @param principal a principal such as `User:alice`; `User:*` matches all principals
-/// @param host an address, a network in CIDR notation (KIP-1276), or [#WILDCARD]
+/// @param host an address in any spelling, a network in CIDR notation (KIP-1276), or [#WILDCARD]
 /// @param operation an [AclOperation] code
 /// @param permissionType a [PermissionType] code
 public record AclEntry(

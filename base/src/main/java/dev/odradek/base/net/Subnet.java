@@ -23,7 +23,7 @@ public record Subnet(InetAddress address, int prefixBits) {
     /// @throws IllegalArgumentException if the text is neither
     public static Subnet parse(String text) {
         int slash = text.indexOf('/');
-        InetAddress address = InetAddress.ofLiteral(slash < 0 ? text : text.substring(0, slash));
+        InetAddress address = address(slash < 0 ? text : text.substring(0, slash));
         return new Subnet(
                 address, slash < 0 ? bits(address) : Integer.parseInt(text.substring(slash + 1)));
     }
@@ -40,12 +40,20 @@ public record Subnet(InetAddress address, int prefixBits) {
                     "expected a network such as 10.0.0.0/8 or 2001:db8::/32");
         }
         int slash = text.indexOf('/');
-        InetAddress address = InetAddress.ofLiteral(text.substring(0, slash));
+        InetAddress address = address(text.substring(0, slash));
         if (isIpv6 && !(address instanceof Inet6Address)) {
             throw new IllegalArgumentException(
                     "an IPv4-mapped network must be written in IPv4 notation");
         }
         return new Subnet(address, Integer.parseInt(text.substring(slash + 1)));
+    }
+
+    private static InetAddress address(String text) {
+        InetAddress address = IpAddresses.parse(text);
+        if (address == null) {
+            throw new IllegalArgumentException(text + " is not an IP address");
+        }
+        return address;
     }
 
     /// Whether the block contains the address. The first and the last address are included, and

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// ResourcePatternFilter, AccessControlEntryFilter.
 ///
 /// @param patternType MATCH selects all ACLs that apply to a resource with the given name
+/// @param host compared as text, as in Kafka, so that a tool that replaces one spelling of an
+///   address with another does not delete both
 record AclFilter(
         ResourceType resourceType,
         @Nullable String resourceName,

@@ -64,13 +64,14 @@ class StandardAuthorizerAgreesWithKafkaTest {
                     "2001:db8::ffff",
                     "fe80::1%1");
 
-    /// Addresses, networks, and malformed networks that an older release may have stored.
+    /// Addresses, networks, and malformed networks that an older release may have stored. The
+    /// addresses have the JDK's spelling, because Kafka 4.4.0 matches no other.
     private static final List<String> HOSTS =
             List.of(
                     "10.0.0.1",
                     "10.0.0.2",
                     "0:0:0:0:0:0:0:1",
-                    "::1",
+                    "localhost",
                     "10.0.0.0/30",
                     "10.0.0.1/32",
                     "10.9.9.9/8",
