@@ -1,6 +1,7 @@
 package dev.odradek.broker;
 
 import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.net.IpAddresses;
 import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.QueueLoad;
 import dev.odradek.base.task.TaskQueue;
@@ -37,7 +38,6 @@ import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BootstrapFile;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.List;
 
 /// The `controller` role of a node. It decides on cluster changes while it leads the metadata
@@ -122,11 +122,7 @@ final class ControllerServer implements NodePart {
     /// Whether the text is a literal IP address. IP quotas require one, because a host name lookup
     /// could block.
     private static boolean isIp(String text) {
-        try {
-            return InetAddress.ofLiteral(text) != null;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+        return IpAddresses.parse(text) != null;
     }
 
     BalancerStatus balancerStatus() {

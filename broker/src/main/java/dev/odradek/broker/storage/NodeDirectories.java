@@ -1,6 +1,7 @@
 package dev.odradek.broker.storage;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.net.IpAddresses;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.HostPort;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
@@ -299,10 +300,12 @@ public record NodeDirectories(
 
     /// A controller that names another one must not be advised to form a quorum of its own.
     private static boolean mayBeOwn(HostPort address, BrokerConfig config) {
-        boolean isLoopback = List.of("localhost", "127.0.0.1", "::1").contains(address.host());
+        boolean isLoopback = IpAddresses.isLoopback(address.host());
         return config.listeners().advertisedController().stream()
                 .anyMatch(own ->
                         own.port() == address.port()
-                                && (isLoopback || address.host().equals(own.host())));
+                                && (isLoopback
+                                        || (own.host() instanceof String host
+                                                && IpAddresses.isSameHost(address.host(), host))));
     }
 }

@@ -89,6 +89,20 @@ class NodeDirectoriesTest {
                 .hasMessageEndingWith(FORMAT + " --no-initial-controllers -t <cluster ID>");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"[0:0:0:0:0:0:0:1]:9093", "[2001:DB8::0:1]:9093"})
+    void singleNodeIsRecognizedInAnySpellingOfItsAddress(String controller) {
+        var overrides =
+                List.of(
+                        "log.dirs=" + a,
+                        "listeners=PLAINTEXT://[2001:db8::1]:9092,CONTROLLER://[2001:db8::1]:9093",
+                        "controller.quorum.bootstrap.servers=" + controller);
+        BrokerConfig config = BrokerConfig.of(QuickStart.properties(a, overrides));
+
+        assertThatThrownBy(() -> NodeDirectories.open(disk, config, FORMAT))
+                .hasMessageContaining(FORMAT + " --standalone -t ");
+    }
+
     @Test
     void nodeIdMismatchNamesFileAndBothIds() throws IOException {
         quickStart();

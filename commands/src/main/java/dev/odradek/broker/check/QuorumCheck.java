@@ -122,7 +122,7 @@ final class QuorumCheck {
         config.bootstrapControllers()
                 .forEach(each -> addresses.add(new PeerAddress(each.host(), each.port())));
         if (config.isController()) {
-            voterAddress(config.nodeId()).ifPresent(addresses::remove);
+            voterAddress(config.nodeId()).ifPresent(own -> addresses.removeIf(own::isSameAs));
         }
         if (addresses.isEmpty()) {
             obstacles.add(new Obstacle("no other controller is known; set " + ADDRESSES, false));

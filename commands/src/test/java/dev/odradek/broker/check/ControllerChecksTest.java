@@ -16,6 +16,8 @@ import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.raft.core.QuorumEndpoint;
+import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -64,6 +66,28 @@ class ControllerChecksTest {
             assertThat(problems.getFirst()).contains(advertised + " accepts no connections");
             assertThat(problems.getLast())
                     .contains("node 1, was not found at " + advertised, "advertised.listeners");
+        }
+    }
+
+    @Test
+    void doesNotContactOwnAddressInAnotherSpelling() throws Exception {
+        try (var controller = new RunningNode(root)) {
+            controller.format().start();
+            int port = controller.port("CONTROLLER");
+            BrokerConfig config =
+                    controller
+                            .with("controller.quorum.bootstrap.servers", "[::ffff:7f00:1]:" + port)
+                            .config();
+            var own = new QuorumEndpoint("CONTROLLER", HOST, port);
+            var voters = new VoterSet(List.of(VoterNode.ofStatic(config.nodeId(), own)));
+
+            var _ =
+                    problems(
+                            config,
+                            (probe, findings) -> {
+                                var check = new QuorumCheck(config, CLUSTER_ID, voters, probe);
+                                assertThat(check.run(false, findings)).isNull();
+                            });
         }
     }
 

@@ -12,8 +12,9 @@ import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,10 +53,10 @@ final class CrossChecks {
         RegistryListener.check(config);
     }
 
-    /// Parses `host:limit` pairs.
+    /// Parses `host:limit` pairs, and keeps their order.
     static Map<String, Integer> ipOverrides(String text) {
         Setting<String> setting = NetworkSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES;
-        Map<String, Integer> limits = new HashMap<>();
+        var limits = new LinkedHashMap<String, Integer>();
         for (String pair : SettingType.parsePairs(text.trim())) {
             int colon = pair.lastIndexOf(':');
             String host = pair.substring(0, Math.max(colon, 0)).trim();
@@ -66,12 +67,12 @@ final class CrossChecks {
                         setting,
                         text,
                         "must be host:limit pairs");
-                limits.put(host, limit);
+                limits.putLast(host, limit);
             } catch (NumberFormatException _) {
                 require(false, setting, text, "must be host:limit pairs");
             }
         }
-        return Map.copyOf(limits);
+        return Collections.unmodifiableMap(limits);
     }
 
     private void node() {

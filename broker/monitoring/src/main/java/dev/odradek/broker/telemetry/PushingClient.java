@@ -1,10 +1,13 @@
 package dev.odradek.broker.telemetry;
 
+import dev.odradek.base.net.IpAddresses;
 import dev.odradek.base.text.BoundedRegexMatcher;
 import dev.odradek.broker.config.ClientMetricsConfig;
 import dev.odradek.broker.dispatch.ClientSoftware;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.wire.codec.Uuid;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +42,8 @@ public record PushingClient(
     boolean matches(Map<String, Pattern> match) {
         var matcher = new BoundedRegexMatcher();
         for (Map.Entry<String, Pattern> condition : match.entrySet()) {
-            String attribute = attribute(condition.getKey());
             try {
-                if (attribute == null || !matcher.matches(condition.getValue(), attribute)) {
+                if (!matches(condition.getKey(), condition.getValue(), matcher)) {
                     return false;
                 }
             } catch (BoundedRegexMatcher.BudgetExceededException _) {
@@ -49,6 +51,23 @@ public record PushingClient(
             }
         }
         return true;
+    }
+
+    private boolean matches(String name, Pattern pattern, BoundedRegexMatcher matcher) {
+        String attribute = attribute(name);
+        return (attribute != null && matcher.matches(pattern, attribute))
+                || (name.equals(ClientMetricsConfig.CLIENT_SOURCE_ADDRESS)
+                        && matchesOtherSpelling(pattern, matcher));
+    }
+
+    /// Kafka applies the pattern only to the JDK's spelling of the address, which never has `::`. A
+    /// pattern that is an address, or is written for the compressed form, would match no client.
+    private boolean matchesOtherSpelling(Pattern pattern, BoundedRegexMatcher matcher) {
+        String text = pattern.pattern();
+        return IpAddresses.parse(address) instanceof InetAddress own
+                && (own.equals(IpAddresses.parseComplete(text))
+                        || (text.contains("::")
+                                && matcher.matches(pattern, NetUtil.toAddressString(own))));
     }
 
     private @Nullable String attribute(String name) {

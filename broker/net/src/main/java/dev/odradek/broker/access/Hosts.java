@@ -1,5 +1,6 @@
 package dev.odradek.broker.access;
 
+import dev.odradek.base.net.IpAddresses;
 import java.net.InetAddress;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -27,11 +28,7 @@ public final class Hosts {
     public static @Nullable InetAddress address(String authority) {
         boolean isBareIpv6 =
                 !authority.startsWith("[") && authority.indexOf(':') != authority.lastIndexOf(':');
-        try {
-            return InetAddress.ofLiteral(isBareIpv6 ? authority : name(authority));
-        } catch (IllegalArgumentException _) {
-            return null;
-        }
+        return IpAddresses.parse(isBareIpv6 ? authority : name(authority));
     }
 
     /// Whether no other site can point the host at this node (DNS rebinding): it is an IP address,

@@ -3,6 +3,7 @@ package dev.odradek.broker.net;
 import static dev.odradek.metadata.QuotaEntity.IP;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.net.IpAddresses;
 import dev.odradek.broker.config.table.EntityQuotaSettings;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.metadata.ClusterImage;
@@ -73,10 +74,12 @@ final class ConnectionQuotas {
         return "";
     }
 
+    /// Each spelling of an address is an entity of its own. All their quotas hold, so the lowest
+    /// applies.
     private static void put(Map<InetAddress, Integer> byAddress, String name, int rate) {
-        try {
-            byAddress.put(InetAddress.ofLiteral(name), rate);
-        } catch (IllegalArgumentException e) {
+        if (IpAddresses.parse(name) instanceof InetAddress address) {
+            byAddress.merge(address, rate, Math::min);
+        } else {
             // Kafka also accepts host names, but a DNS lookup would block the thread that applies
             // metadata updates.
             log.warn("Ignoring the connection rate quota for {}: it is not an IP address", name);

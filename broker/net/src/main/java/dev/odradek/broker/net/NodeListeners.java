@@ -1,5 +1,6 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.net.IpAddresses;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.ThreadCounts;
@@ -96,11 +97,12 @@ public final class NodeListeners {
         return own == config.get(setting) ? Integer.MAX_VALUE : own;
     }
 
+    /// If several entries have the same address, the last one applies.
     private static Map<InetAddress, Integer> resolved(Map<String, Integer> byHost) {
         Map<InetAddress, Integer> byAddress = new HashMap<>();
         byHost.forEach((host, limit) -> {
             try {
-                for (InetAddress address : InetAddress.getAllByName(host)) {
+                for (InetAddress address : addresses(host)) {
                     byAddress.put(address, limit);
                 }
             } catch (UnknownHostException e) {
@@ -111,5 +113,11 @@ public final class NodeListeners {
             }
         });
         return byAddress;
+    }
+
+    private static List<InetAddress> addresses(String host) throws UnknownHostException {
+        return IpAddresses.parse(host) instanceof InetAddress address
+                ? List.of(address)
+                : List.of(InetAddress.getAllByName(host));
     }
 }
