@@ -10,6 +10,8 @@ import org.apache.kafka.common.security.oauthbearer.JwtRetriever;
 import org.apache.kafka.common.security.oauthbearer.JwtValidator;
 import org.apache.kafka.common.security.oauthbearer.JwtValidatorException;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
 
 /// OAuth plug-ins as a user would write them.
 public final class CustomTokens {
@@ -50,4 +52,11 @@ public final class CustomTokens {
             return token;
         }
     }
+
+    public static final class UsualHandler extends OAuthBearerValidatorCallbackHandler {}
+
+    public static final class UnsecuredHandler
+            extends OAuthBearerUnsecuredValidatorCallbackHandler {}
+
+    public static final class ClientValidator extends ClientJwtValidator {}
 }

@@ -4,6 +4,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ClientSecurity;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.SaslSettings;
+import dev.odradek.broker.security.sasl.oauth.SignatureRequirement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -84,6 +85,10 @@ record SaslComponents(
                             loginConfigs(configs, mechanism));
             step = "creating its callback handler";
             AuthenticateCallbackHandler handler = handler(configs, mechanism, role == Role.SERVER);
+            if (role == Role.SERVER && mechanism.equals(OAUTHBEARER)) {
+                UnverifyingClasses.exclude(
+                        handler.getClass(), configs, new SignatureRequirement(config, listener));
+            }
             step = handler.getClass().getName() + ".configure()";
             try {
                 handler.configure(configs, mechanism, jaas.configurationEntries());
@@ -98,14 +103,15 @@ record SaslComponents(
                 handler.configure(configs, mechanism, jaas.configurationEntries());
             }
             return new SaslComponents(mechanism, configs, login, handler);
-        } catch (InvalidSettingException e) {
-            throw e;
         } catch (LoginException
                 | ReflectiveOperationException
                 | RuntimeException
                 | LinkageError e) {
             if (login != null) {
                 login.release();
+            }
+            if (e instanceof InvalidSettingException invalid) {
+                throw invalid;
             }
             throw InvalidSettingException.external(
                     "The SASL mechanism "

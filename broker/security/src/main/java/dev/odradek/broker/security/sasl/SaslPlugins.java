@@ -37,7 +37,9 @@ record SaslPlugins(BrokerConfig config, String listener, String mechanism) {
             // holds the Kerberos keys.
             case "PLAIN", GssapiSetup.MECHANISM -> hasCustomLogin();
             case OAuthSetup.MECHANISM ->
-                    !acceptsUnsecuredTokens() && (hasCustomValidator() || hasCustomTlsEngines());
+                    !acceptsUnsecuredTokens()
+                            && (isCustom(SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS)
+                                    || hasCustomTlsEngines());
             default -> false;
         };
     }
@@ -85,15 +87,6 @@ record SaslPlugins(BrokerConfig config, String listener, String mechanism) {
         }
         return !JaasEntry.options(entries(), OAuthSetup.UNSECURED_LOGIN_OPTIONS).isEmpty()
                 && (value(SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL) == null || acceptsUnsecuredTokens());
-    }
-
-    private boolean hasCustomValidator() {
-        // Kafka's client-side validator verifies no signatures. Without a server callback handler,
-        // it does not count as custom, so that OAuthSetup rejects it.
-        return isCustom(SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS)
-                && (value(SASL_SERVER_CALLBACK_HANDLER_CLASS) != null
-                        || !KafkaClasses.CLIENT_VALIDATOR.equals(
-                                value(SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS)));
     }
 
     private boolean hasCustomTlsEngines() {

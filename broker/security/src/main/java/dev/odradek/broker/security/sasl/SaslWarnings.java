@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.sasl;
 
+import dev.odradek.base.net.IpAddresses;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.Password;
 import dev.odradek.broker.config.setting.Setting;
@@ -8,22 +9,33 @@ import dev.odradek.broker.security.sasl.mechanism.JaasConfig;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
 import dev.odradek.broker.security.sasl.oauth.OAuthExtensions;
 import dev.odradek.broker.security.sasl.oauth.OAuthSetup;
+import dev.odradek.broker.security.sasl.oauth.SignatureRequirement;
 import dev.odradek.broker.security.sasl.oauth.UnsecuredTokenValidator;
 import dev.odradek.broker.security.sasl.oauth.UnverifiedClaims;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the SASL settings and JAAS options that Kafka accepts but ignores. Applying or rejecting
 /// them would break configurations that work with Kafka, so the node only logs a warning for them
-/// at startup. The warnings also include those of [UnverifiedClaims].
+/// at startup. The warnings also include those of [SignatureRequirement] and [UnverifiedClaims],
+/// and those of OAuth endpoints without TLS.
 final class SaslWarnings {
     private static final List<Setting<?>> CLASSES =
             List.of(
                     SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS,
                     SaslSettings.SASL_LOGIN_CLASS,
                     SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS);
+
+    private static final List<Setting<@Nullable String>> ENDPOINTS =
+            List.of(
+                    SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL,
+                    SaslSettings.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL);
 
     private static final Set<String> PASSWORD_OPTIONS = Set.of("username", "password");
     private static final Set<String> CLIENT_OPTIONS = Set.of("clientId", "clientSecret", "scope");
@@ -57,8 +69,8 @@ final class SaslWarnings {
         unprefixed(plugins, SaslSettings.SASL_JAAS_CONFIG, warnings);
         if (!plugins.mechanism().equals(OAuthSetup.MECHANISM)) {
             CLASSES.forEach(setting -> unprefixed(plugins, setting, warnings));
-        } else if (!plugins.usesKafkaServer() && !plugins.acceptsUnsecuredTokens()) {
-            warnings.addAll(new UnverifiedClaims(plugins.config(), plugins.listener()).warnings());
+        } else if (!plugins.acceptsUnsecuredTokens()) {
+            oauth(plugins, warnings);
         }
         // Custom classes may have options of their own.
         if (!plugins.usesKafkaServer()
@@ -66,6 +78,34 @@ final class SaslWarnings {
             unusedOptions(plugins, warnings);
         }
         return warnings;
+    }
+
+    private static void oauth(SaslPlugins plugins, List<String> warnings) {
+        BrokerConfig config = plugins.config();
+        warnings.addAll(new SignatureRequirement(config, plugins.listener()).warnings());
+        for (var setting : ENDPOINTS) {
+            if (isUnencrypted(OAuthSetup.get(config, plugins.listener(), setting))) {
+                warnings.add(
+                        ("%s of listener %s uses HTTP, so keys and tokens can be read or replaced on"
+                                        + " the network: use an HTTPS URL")
+                                .formatted(setting, plugins.listener()));
+            }
+        }
+        if (!plugins.usesKafkaServer()) {
+            warnings.addAll(new UnverifiedClaims(config, plugins.listener()).warnings());
+        }
+    }
+
+    private static boolean isUnencrypted(@Nullable String url) {
+        if (url == null || !url.toLowerCase(Locale.ROOT).startsWith("http:")) {
+            return false;
+        }
+        try {
+            String host = new URI(url).getHost();
+            return host == null || !IpAddresses.isLoopback(host);
+        } catch (URISyntaxException _) {
+            return true;
+        }
     }
 
     private static void unprefixed(SaslPlugins plugins, Setting<?> setting, List<String> warnings) {

@@ -39,6 +39,8 @@ final class PrincipalMapping {
             if (!matcher.matches()) {
                 return null;
             }
+            // This searches again, so a pattern without anchors may match less than the subject.
+            // Kafka 4.4 does the same, and all nodes of a cluster must agree on a client's name.
             String name = matcher.replaceAll(replacement);
             return switch (letterCase) {
                 case "L" -> name.toLowerCase(Locale.ENGLISH);

@@ -160,4 +160,19 @@ class SaslPluginsTest {
                 .asString()
                 .contains(remaining);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "jwks, http://issuer.example/keys, 1",
+        "token, HTTP://issuer.example/token, 1",
+        "jwks, https://issuer.example/keys, 0",
+        "jwks, http://[::1]:8080/keys, 0"
+    })
+    void warnsOfRemoteEndpointWithoutTls(String endpoint, String url, int warnings) {
+        settings.put("sasl.oauthbearer." + endpoint + ".endpoint.url", url);
+
+        assertThat(SaslWarnings.of(plugins("OAUTHBEARER", "")))
+                .filteredOn(warning -> warning.contains("uses HTTP"))
+                .hasSize(warnings);
+    }
 }

@@ -38,7 +38,8 @@ public final class KafkaClasses {
                     Set.of(DEFAULT_LOGIN_HANDLER));
 
     /// The built-in OAUTHBEARER classes, by setting. The names in the `secured` package are the
-    /// ones that Kafka 3 used.
+    /// ones that Kafka 3 used. The built-in validator also replaces the client's, which verifies no
+    /// signatures.
     private static final Map<Setting<?>, Set<String>> OAUTHBEARER =
             Map.of(
                     SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS,
@@ -55,7 +56,10 @@ public final class KafkaClasses {
                             OAUTH + "OAuthBearerLoginCallbackHandler",
                             OAUTH + "secured.OAuthBearerLoginCallbackHandler"),
                     SaslSettings.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS,
-                    Set.of(OAUTH + "DefaultJwtValidator", OAUTH + "BrokerJwtValidator"),
+                    Set.of(
+                            OAUTH + "DefaultJwtValidator",
+                            OAUTH + "BrokerJwtValidator",
+                            CLIENT_VALIDATOR),
                     SaslSettings.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS,
                     Set.of(
                             DEFAULT_RETRIEVER,

@@ -47,17 +47,19 @@ public record OAuthSetup(
     private static final long MAX_BACKOFF_FLOOR_MS = 100;
 
     /// Returns the server mechanism. Unlike in Kafka, a listener accepts unsigned tokens only if it
-    /// explicitly configures the unsecured validator callback handler.
+    /// explicitly configures the unsecured validator callback handler, and has no JWKS URL.
     ///
     /// @throws InvalidSettingException if tokens cannot be validated with these settings
     public ServerMechanism server() {
         String handler = get(SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS);
-        if (KafkaClasses.UNSECURED_VALIDATOR_HANDLER.equals(handler)) {
+        if (handler != null && handler.equals(KafkaClasses.UNSECURED_VALIDATOR_HANDLER)) {
+            new SignatureRequirement(config, listener)
+                    .rejectUnverifying(SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS, handler);
             return new OAuthServer(UnsecuredTokenValidator.of(entries, listener), clock);
         }
         Setting<@Nullable String> urlSetting = SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL;
         String url = get(urlSetting);
-        if (url == null) {
+        if (url == null || url.isBlank()) {
             throw new InvalidSettingException(
                     "Missing configuration "
                             + urlSetting
@@ -100,10 +102,6 @@ public record OAuthSetup(
     private void rejectUnsecuredValidation() {
         Set<String> conflicts = new TreeSet<>(JaasEntry.options(entries, "").keySet());
         conflicts.retainAll(UnsecuredTokenValidator.OPTIONS);
-        Setting<String> validator = SaslSettings.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS;
-        if (get(validator).equals(KafkaClasses.CLIENT_VALIDATOR)) {
-            conflicts.add(validator + "=" + KafkaClasses.CLIENT_VALIDATOR);
-        }
         if (!conflicts.isEmpty()) {
             throw new InvalidSettingException(
                     ("Listener %s has both %s and settings for unverified tokens (%s): remove"
@@ -177,7 +175,8 @@ public record OAuthSetup(
         return get(config, listener, setting);
     }
 
-    static <T extends @Nullable Object> T get(
+    /// Like [#get(Setting)], for any listener.
+    public static <T extends @Nullable Object> T get(
             BrokerConfig config, String listener, Setting<T> setting) {
         var own = config.getForMechanism(listener, MECHANISM, setting);
         return own == null ? config.getForListener(listener, setting) : own;

@@ -364,10 +364,9 @@ class TokenValidatorsAgreeWithKafkaTest {
     void refusesToStartWithBothJwksAndUnverifiedTokenSettings() throws Exception {
         publishKeys();
         options.put("unsecuredValidatorRequiredScope", "kafka");
-        settings.put("sasl.oauthbearer.jwt.validator.class", KafkaClasses.CLIENT_VALIDATOR);
 
         assertThatThrownBy(this::builtIn)
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContainingAll("unsecuredValidatorRequiredScope", "ClientJwtValidator");
+                .hasMessageContaining("unsecuredValidatorRequiredScope");
     }
 }
