@@ -136,7 +136,9 @@ final class KafkaSasl implements CustomSasl, AutoCloseable {
                 } catch (AuthenticationException e) {
                     // The message of this exception is meant for the client.
                     return new Rejected(e.getMessage(), Plugin.describe(e));
-                } catch (Exception | LinkageError e) {
+                } catch (Exception | LinkageError | StackOverflowError e) {
+                    // Kafka's patterns for SCRAM and OAUTHBEARER recurse for each character of a
+                    // name.
                     return new Rejected(null, Plugin.describe(e));
                 }
             });

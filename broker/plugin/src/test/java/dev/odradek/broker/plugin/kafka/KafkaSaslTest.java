@@ -172,6 +172,16 @@ class KafkaSaslTest {
     }
 
     @Test
+    void rejectsMessageThatOverflowsTheStackOfKafkasParser() {
+        String validator = CustomTokens.NoGuests.class.getName();
+        try (KafkaSasl sasl =
+                oauth("", Map.of("sasl.oauthbearer.jwt.validator.class", validator))) {
+            assertThat(present(sasl, "n,a=" + "a".repeat(400_000)))
+                    .isInstanceOf(ServerExchange.Rejected.class);
+        }
+    }
+
+    @Test
     void issuesUnsecuredTokensFromJaasOptions() {
         try (KafkaSasl sasl =
                 oauth(

@@ -17,9 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// A request that arrived where SaslAuthenticate was expected. It is never dispatched. Source:
 /// Kafka 4.3.1 SaslServerAuthenticator.
 ///
-/// @param response the ILLEGAL_SASL_STATE response; null if the request expects no response
+/// @param response the ILLEGAL_SASL_STATE response; null if the request expects no response, or is
+///   too large to parse
 record UnexpectedRequest(ApiKey key, @Nullable OutgoingResponse response) {
     private static final ErrorCode ERROR = ErrorCode.ILLEGAL_SASL_STATE;
+
+    /// The client is not authenticated, and no heap budget covers the parsed request and its
+    /// response, which can take a hundred times the size of the frame.
+    private static final int PARSED_BYTES_MAX = 1_024;
 
     /// @throws MalformedMessageException if the frame is not a request of a known API and version
     static UnexpectedRequest read(ByteBuf frame) {
@@ -27,6 +32,9 @@ record UnexpectedRequest(ApiKey key, @Nullable OutgoingResponse response) {
         if (key == null) {
             throw new MalformedMessageException(
                     0, "unknown API key " + AuthenticationRequest.key(frame));
+        }
+        if (frame.readableBytes() > PARSED_BYTES_MAX) {
+            return new UnexpectedRequest(key, null);
         }
         boolean isUnknownApiVersions =
                 key == ApiKey.API_VERSIONS

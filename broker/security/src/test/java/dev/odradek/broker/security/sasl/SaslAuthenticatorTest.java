@@ -485,6 +485,18 @@ class SaslAuthenticatorTest {
     }
 
     @Test
+    void doesNotParseALargeRequestAfterTheHandshake() {
+        handshake(1, "PLAIN");
+
+        RecordingSlot slot =
+                send(Apis.HEARTBEAT, 0, new HeartbeatRequest().groupId("g".repeat(2_000)));
+        tasks.runForMs(DELAY_MS);
+
+        assertThat(slot.hasNoResponse).isTrue();
+        assertThat(events).singleElement().asString().startsWith("rejected");
+    }
+
+    @Test
     void sendsNoResponseToAProduceWithoutAcks() {
         handshake(1, "PLAIN");
 
