@@ -19,9 +19,23 @@ record PeerTls(TlsEngines engines, PeerAddress address, RateLimitedLog log, Peer
     /// Adds TLS to the pipeline of a new connection, ahead of all handlers that are added later.
     void install(Channel channel) {
         SslHandler tls = engines.connect(channel, address);
+        tls.handshakeFuture()
+                .addListener(handshake -> {
+                    if (handshake.isSuccess()) {
+                        closeOnCloseNotify(tls, channel);
+                    }
+                });
         channel.pipeline()
                 .addLast("tls", tls)
                 .addLast("handshake", new TlsHandshake(new Attempt(this, tls.engine())));
+    }
+
+    /// A proxy may send close_notify without closing the socket. No response can follow it.
+    private static void closeOnCloseNotify(SslHandler tls, Channel channel) {
+        tls.sslCloseFuture()
+                .addListener(_ -> {
+                    var _ = channel.close();
+                });
     }
 
     private record Attempt(PeerTls server, SSLEngine engine) implements TlsHandshake.Listener {

@@ -31,6 +31,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -283,6 +287,48 @@ class TlsConnectionsTest {
         }
         TestNode.await(
                 "all failures are counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
+    }
+
+    @Test
+    void closeNotifyOfPeerClosesConnectionWithoutFin() throws Exception {
+        start();
+        Instant now = Instant.now();
+        SSLContext peer =
+                client(authority.issue("CN=peer", now, now.plus(1, ChronoUnit.DAYS), host));
+        var peers = node.server.peers(engines());
+        var recorded = new RecordingPeerEvents();
+        try (var listening = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            var address = new PeerAddress("127.0.0.1", listening.getLocalPort());
+            var _ = peers.connect(address, peers.loops().getLast(), recorded);
+            try (Socket tcp = listening.accept()) {
+                var withoutFin =
+                        new Socket() {
+                            @Override
+                            public boolean isConnected() {
+                                return true;
+                            }
+
+                            @Override
+                            public InputStream getInputStream() throws IOException {
+                                return tcp.getInputStream();
+                            }
+
+                            @Override
+                            public OutputStream getOutputStream() throws IOException {
+                                return tcp.getOutputStream();
+                            }
+
+                            @Override
+                            public void shutdownOutput() {}
+                        };
+                var tls = (SSLSocket) peer.getSocketFactory().createSocket(withoutFin, null, true);
+                tls.startHandshake();
+                tls.shutdownOutput();
+
+                TestNode.await(
+                        "the disconnect is reported", () -> recorded.events.contains("RESET"));
+            }
+        }
     }
 
     private static final class RecordingPeerEvents implements PeerEvents {
