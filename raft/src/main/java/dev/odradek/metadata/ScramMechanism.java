@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// The two SCRAM mechanisms, with the functions that RFC 5802 defines in terms of each mechanism's
 /// hash algorithm. Source: RFC 5802, RFC 7677.
 public enum ScramMechanism {
-    SHA_256(1, "SHA-256", "HmacSHA256"),
-    SHA_512(2, "SHA-512", "HmacSHA512");
+    SHA_256(1, "SHA-256", "HmacSHA256", 32),
+    SHA_512(2, "SHA-512", "HmacSHA512", 64);
 
     /// Kafka's bounds for the iteration count of a credential.
     public static final int ITERATIONS_MIN = 4_096;
@@ -21,6 +21,7 @@ public enum ScramMechanism {
     private final byte type;
     private final String digest;
     private final String mac;
+    private final int hashBytes;
 
     /// Prototype instances that are created on first use and then cloned, because looking up the
     /// security provider is more expensive than computing a hash.
@@ -28,10 +29,11 @@ public enum ScramMechanism {
 
     private volatile @Nullable Mac macPrototype;
 
-    ScramMechanism(int type, String digest, String mac) {
+    ScramMechanism(int type, String digest, String mac, int hashBytes) {
         this.type = (byte) type;
         this.digest = digest;
         this.mac = mac;
+        this.hashBytes = hashBytes;
     }
 
     /// Returns the mechanism with that code in requests and records, or null if the code is
@@ -64,6 +66,11 @@ public enum ScramMechanism {
     /// Returns the SASL mechanism name.
     public String mechanismName() {
         return "SCRAM-" + digest;
+    }
+
+    /// Returns the length of a hash, and so of a salted password.
+    public int hashBytes() {
+        return hashBytes;
     }
 
     /// Computes `Hi(password, salt, iterations)`, which takes several milliseconds.

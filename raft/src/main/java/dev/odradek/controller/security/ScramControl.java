@@ -25,6 +25,9 @@ import java.util.TreeMap;
 /// Alters SCRAM credentials (RFC 5802), and describes them without their secrets. Source: Kafka
 /// 4.3.1 ScramControlManager and ScramImage.
 public final class ScramControl {
+    /// Every node keeps each salt on its heap, and sends it to any client that names the user.
+    private static final int SALT_BYTES_MAX = 1_024;
+
     public ScramControl() {}
 
     /// Upserts and deletes credentials. Each user succeeds or fails independently.
@@ -126,9 +129,18 @@ public final class ScramControl {
         if (upsertion.iterations() > ScramMechanism.ITERATIONS_MAX) {
             return new ApiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, "Too many iterations");
         }
-        return upsertion.saltedPassword().length == 0
-                ? new ApiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, "Empty salted password")
-                : ApiError.NONE;
+        if (upsertion.salt().length > SALT_BYTES_MAX) {
+            return new ApiError(
+                    ErrorCode.UNACCEPTABLE_CREDENTIAL,
+                    "The salt must not be longer than " + SALT_BYTES_MAX + " bytes");
+        }
+        // No password can match a salted password of another length.
+        int hashBytes = requireNonNull(ScramMechanism.of(upsertion.mechanism())).hashBytes();
+        return upsertion.saltedPassword().length == hashBytes
+                ? ApiError.NONE
+                : new ApiError(
+                        ErrorCode.UNACCEPTABLE_CREDENTIAL,
+                        "The salted password of this mechanism must have " + hashBytes + " bytes");
     }
 
     private static ApiError check(String user, byte mechanism) {
