@@ -8,6 +8,7 @@ import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.Security;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -15,7 +16,10 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Cipher;
@@ -38,8 +42,10 @@ public final class Pem {
     private static final Pattern HEADER = Pattern.compile("(?m)^.*:.*$");
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String PRIVATE_KEY = "PRIVATE KEY";
-    private static final List<String> KEY_ALGORITHMS =
-            List.of("RSA", "EC", "DSA", "EdDSA", "RSASSA-PSS");
+
+    /// The key algorithms that are tried first, in the upper case of [Security#getAlgorithms].
+    private static final List<String> USUAL_ALGORITHMS =
+            List.of("RSA", "EC", "DSA", "EDDSA", "RSASSA-PSS");
 
     /// The name that EncryptedPrivateKeyInfo reports for every PKCS #5 version 2 scheme.
     private static final String PBES2 = "PBES2";
@@ -160,7 +166,7 @@ public final class Pem {
 
     private static PrivateKey decode(PKCS8EncodedKeySpec spec, String label)
             throws GeneralSecurityException {
-        for (String algorithm : KEY_ALGORITHMS) {
+        for (String algorithm : keyAlgorithms()) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(spec);
             } catch (InvalidKeySpecException _) {
@@ -175,7 +181,15 @@ public final class Pem {
                             + " pkcs8 -topk8");
         }
         throw new InvalidKeySpecException(
-                "the private key is corrupt, or its algorithm is not one of "
-                        + String.join(", ", KEY_ALGORITHMS));
+                "the private key is corrupt, or no security provider supports its algorithm");
+    }
+
+    /// Returns the key algorithms of the installed providers. A FIPS provider may lack a usual one.
+    private static Set<String> keyAlgorithms() {
+        Set<String> installed = new TreeSet<>(Security.getAlgorithms("KeyFactory"));
+        Set<String> algorithms = new LinkedHashSet<>(USUAL_ALGORITHMS);
+        algorithms.retainAll(installed);
+        algorithms.addAll(installed);
+        return algorithms;
     }
 }
