@@ -8,6 +8,7 @@ import dev.odradek.broker.config.table.SaslSettings;
 import dev.odradek.broker.config.table.SecuritySettings;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The security settings of a Kafka client, expressed as those of a listener, so that the code that
@@ -21,6 +22,8 @@ public record ClientSecurity(BrokerConfig config, String mechanism) {
 
     private static final String PROTOCOL = "security.protocol";
     private static final String MECHANISM = "sasl.mechanism";
+    private static final Set<String> MECHANISMS =
+            Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "GSSAPI", "OAUTHBEARER");
     private static final String SSL = "ssl.";
     private static final String SASL = "sasl.";
 
@@ -105,10 +108,16 @@ public record ClientSecurity(BrokerConfig config, String mechanism) {
 
     /// Reports missing keys in a client's terms. Later errors would name a listener's settings.
     ///
-    /// @throws InvalidSettingException if SASL lacks a setting
+    /// @throws InvalidSettingException if SASL lacks a setting, or its mechanism is misspelled
     public static void requireComplete(Map<String, String> client) {
         if (!client.getOrDefault(PROTOCOL, "").strip().matches("(?i)SASL.*")) {
             return;
+        }
+        String mechanism = client.getOrDefault(MECHANISM, "").strip();
+        String upperCase = mechanism.toUpperCase(Locale.ROOT);
+        if (MECHANISMS.contains(upperCase) && !mechanism.equals(upperCase)) {
+            throw InvalidSettingException.of(
+                    MECHANISM, mechanism, "is case-sensitive; use " + upperCase);
         }
         String jaas = client.get("sasl.jaas.config");
         if (jaas == null && System.getProperty("java.security.auth.login.config") == null) {

@@ -80,4 +80,13 @@ class ClientSecurityTest {
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("security.protocol");
     }
+
+    @Test
+    void rejectsAMechanismInLowerCase() {
+        var client = Map.of("security.protocol", "SASL_SSL", "sasl.mechanism", "plain");
+
+        assertThatThrownBy(() -> ClientSecurity.requireComplete(client))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("use PLAIN");
+    }
 }
