@@ -79,7 +79,7 @@ final class Differences {
                             DIFFERENCES + "authentication"),
                     new Difference(
                             config -> !config.get(SecuritySettings.AUTHORIZER_CLASS_NAME).isEmpty(),
-                            "Wildcard ACLs also apply to names that start with *",
+                            "Wildcard ACLs also apply to names that start with *, and the host of an ACL matches in any spelling, such as ::1",
                             DIFFERENCES + "authorization"));
 
     private Differences() {}
