@@ -52,7 +52,7 @@ final class EnforcedAuthorization implements Authorization {
             Supplier<ClusterImage> image,
             BooleanSupplier createsTopics,
             ForeignRegistry registry) {
-        this.authorizers = authorizers;
+        this.authorizers = authorizers.andThen(MirrorStateAuthorizer::new);
         workers.forEach((role, pool) -> queues.put(role, new BlockingAuthorizerQueue(pool)));
         this.image = image;
         this.createsTopics = createsTopics;

@@ -27,6 +27,9 @@ class PermissionsPageTest {
             A consumer needs only Read on its topics and its group; a producer needs only Write on its topics, and on its
             transactional ID if it has one. Grant ClusterAction to nodes only.
 
+            Groups with the prefix `__odradek_mirror_` hold the state of [mirrors](../operating/mirroring.md). On them, Read, Delete and
+            AlterConfigs count only together with Alter on Cluster.
+
             | If denied | Meaning |
             | --- | --- |
             | request fails | The whole request fails with an authorization error. |

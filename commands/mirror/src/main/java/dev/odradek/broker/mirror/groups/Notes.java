@@ -81,7 +81,8 @@ final class Notes {
     private static void check(String action, MirrorNote kind, ErrorCode error) {
         if (error == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
             throw new MirrorException(
-                    "The user of the target needs the permission READ on group " + kind.groupId(),
+                    "The user of the target needs the permission READ on group %s, and to change it also ALTER on the cluster"
+                            .formatted(kind.groupId()),
                     true);
         }
         if (error != ErrorCode.NONE) {
