@@ -23,12 +23,16 @@ import dev.odradek.groups.shard.TimerKey;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.share.ShareSettings;
 import dev.odradek.groups.streams.StreamsSettings;
+import dev.odradek.wire.CopyCommit;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.RawTaggedField;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.OffsetCommitKey;
 import dev.odradek.wire.coordinator.OffsetCommitValue;
+import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.OffsetCommitRequest;
 import dev.odradek.wire.message.OffsetCommitResponse;
 import dev.odradek.wire.message.OffsetFetchRequest;
@@ -188,6 +192,52 @@ class CommittedOffsetsTest {
         assertThat(next.committedOffset()).isEqualTo(5);
         next.advance(1_800_000);
         assertThat(next.committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void aCopyCommitReplacesOnlyTheExpectedOffset() {
+        assertThat(copy(8, new CopyCommit(-1, -1, false, true))).isEqualTo(ErrorCode.NONE);
+        assertThat(copy(2, new CopyCommit(8, -1, true, true))).isEqualTo(ErrorCode.NONE);
+        assertThat(copy(9, new CopyCommit(8, -1, true, true))).isEqualTo(CopyCommit.CONFLICT);
+        assertThat(copy(9, new CopyCommit(-1, -1, false, true))).isEqualTo(CopyCommit.CONFLICT);
+        commit("", -1, 2);
+        assertThat(copy(1, new CopyCommit(2, -1, true, true))).isEqualTo(CopyCommit.CONFLICT);
+        assertThat(scenario.committedOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void anOffsetIsACopyUntilAClientCommits() {
+        copy(8, new CopyCommit(-1, -1, false, true));
+        GroupScenario next = scenario.failover();
+        assertThat(origin(next, OffsetOrigin.query())).isEqualTo(OffsetOrigin.COPY);
+        assertThat(origin(next, List.of())).isEqualTo(OffsetOrigin.UNKNOWN);
+
+        next.commit(commitRequest("", -1, 8, ""), 9);
+
+        assertThat(origin(next, OffsetOrigin.query())).isEqualTo(OffsetOrigin.CLIENT);
+    }
+
+    @Test
+    void recordsNoOriginWhileOffsetRecordsHaveNoTaggedFields() {
+        scenario.topics().withOldBrokers();
+        assertThat(copy(8, new CopyCommit(-1, -1, false, true))).isEqualTo(ErrorCode.NONE);
+        assertThat(origin(scenario, OffsetOrigin.query())).isEqualTo(OffsetOrigin.UNKNOWN);
+        assertThat(copy(9, new CopyCommit(8, -1, false, true))).isEqualTo(ErrorCode.NONE);
+    }
+
+    private ErrorCode copy(long offset, CopyCommit condition) {
+        OffsetCommitRequest request = commitRequest("", -1, offset, "");
+        request.topics().getFirst().partitions().getFirst().unknownTaggedFields(condition.fields());
+        return error(scenario.commit(request, 9).get());
+    }
+
+    private static OffsetOrigin origin(GroupScenario scenario, List<RawTaggedField> tags) {
+        var asked =
+                new OffsetFetchRequestGroup().groupId("g").topics(null).unknownTaggedFields(tags);
+        var request = new OffsetFetchRequest().groups(List.of(asked));
+        var group = scenario.send(Apis.OFFSET_FETCH, 9, request).get().groups().getFirst();
+        return OffsetOrigin.find(
+                group.topics().getFirst().partitions().getFirst().unknownTaggedFields());
     }
 
     private long offsetAfterCopying(long offset) {

@@ -51,7 +51,11 @@ public enum PrivateTag {
     SHORTENED_LOGS(0x4F59),
     /// Fetch of the metadata log: present if the sender has not reached the leader at the address
     /// that the leader advertises.
-    MISSES_ADVERTISED(0x4F5A);
+    MISSES_ADVERTISED(0x4F5A),
+    /// OffsetCommit: the offset that a mirror's commit may replace.
+    COPY_COMMIT(0x4F5B),
+    /// OffsetFetch and the record of a committed offset: whether a mirror has copied the offset.
+    OFFSET_ORIGIN(0x4F5C);
 
     private final int number;
 

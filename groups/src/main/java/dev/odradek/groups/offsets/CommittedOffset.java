@@ -1,5 +1,6 @@
 package dev.odradek.groups.offsets;
 
+import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.OffsetCommitValue;
 
@@ -12,6 +13,7 @@ import dev.odradek.wire.coordinator.OffsetCommitValue;
 ///   time, otherwise -1
 /// @param topicId [Uuid#ZERO] if the commit carried no topic ID
 /// @param recordOffset the offset of the commit record in the log
+/// @param isCopy whether the offset has the origin [OffsetOrigin#COPY]
 public record CommittedOffset(
         long offset,
         int leaderEpoch,
@@ -19,7 +21,8 @@ public record CommittedOffset(
         long committedAtMs,
         long expiresAtMs,
         Uuid topicId,
-        long recordOffset) {
+        long recordOffset,
+        boolean isCopy) {
     static final long NEVER = -1;
 
     /// Returns whether the offset may have been committed for the topic with this ID. Offsets
@@ -37,6 +40,7 @@ public record CommittedOffset(
                 value.commitTimestamp(),
                 value.expireTimestamp(),
                 value.topicId(),
-                recordOffset);
+                recordOffset,
+                OffsetOrigin.find(value.unknownTaggedFields()) == OffsetOrigin.COPY);
     }
 }

@@ -62,7 +62,7 @@ public final class GroupOffsets {
 
     /// @param newSimpleGroup creates an empty group for offsets committed without group membership
     /// @param topicIds maps a topic name to its ID, or to [Uuid#ZERO] if the topic does not exist
-    /// @param writesTopicIds whether offset records may carry the topic ID
+    /// @param writesTopicIds whether offset records may carry the topic ID and the origin
     /// @param events receives the counts of committed, deleted and expired offsets
     public GroupOffsets(
             GroupDirectory directory,
@@ -80,7 +80,7 @@ public final class GroupOffsets {
         offsets = new OffsetTable(undo);
         transactions = new OpenTransactions(undo);
         offsetCommit = new OffsetCommit(offsets, settings, topicIds, writesTopicIds);
-        offsetFetch = new OffsetFetch(offsets, transactions, topicIds);
+        offsetFetch = new OffsetFetch(offsets, transactions, topicIds, writesTopicIds);
     }
 
     /// Applies an offset commit record.

@@ -2,6 +2,7 @@ package dev.odradek.groups.offsets;
 
 import dev.odradek.groups.shard.CoordinatorMoment;
 import dev.odradek.groups.shard.CoordinatorResult;
+import dev.odradek.wire.CopyCommit;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
@@ -56,7 +57,12 @@ final class OffsetCommit {
                             .topicId(topic.topicId());
             response.topics().add(topicResponse);
             for (OffsetCommitRequestPartition requested : topic.partitions()) {
-                ErrorCode error = check(requested);
+                var partition = new TopicPartition(topic.name(), requested.partitionIndex());
+                CopyCommit copy = CopyCommit.find(requested.unknownTaggedFields());
+                ErrorCode error =
+                        copy == null || holds(copy, request.groupId(), partition, topic.topicId())
+                                ? check(requested)
+                                : CopyCommit.CONFLICT;
                 topicResponse
                         .partitions()
                         .add(
@@ -64,7 +70,7 @@ final class OffsetCommit {
                                         .partitionIndex(requested.partitionIndex())
                                         .errorCode(error.code()));
                 if (error == ErrorCode.NONE
-                        && !isLateCopy(request.groupId(), topic.name(), requested)) {
+                        && (copy != null || !isLateCopy(request.groupId(), partition, requested))) {
                     String metadata = requested.committedMetadata();
                     var committed =
                             new CommittedOffset(
@@ -76,8 +82,8 @@ final class OffsetCommit {
                                             : requested.commitTimestamp(),
                                     expiresAtMs,
                                     topic.topicId(),
-                                    -1);
-                    var partition = new TopicPartition(topic.name(), requested.partitionIndex());
+                                    -1,
+                                    copy != null && copy.isCopy());
                     result.append(
                             OffsetRecords.commit(
                                     request.groupId(),
@@ -117,7 +123,8 @@ final class OffsetCommit {
                                     result.nowMs(),
                                     CommittedOffset.NEVER,
                                     topicId,
-                                    -1);
+                                    -1,
+                                    false);
                     var partition = new TopicPartition(topic.name(), requested.partitionIndex());
                     result.append(
                             OffsetRecords.commit(
@@ -167,15 +174,25 @@ final class OffsetCommit {
         return PrivateTag.FORWARD_ONLY.find(requested.unknownTaggedFields()) != null;
     }
 
-    /// A commit by a mirror's copier can be overtaken by another copier, a stop or a consumer. A
+    /// Whether the group has the offset that `copy` expects, as OffsetFetch would return it.
+    private boolean holds(CopyCommit copy, String groupId, TopicPartition partition, Uuid topicId) {
+        CommittedOffset known = offsets.get(groupId, partition);
+        if (known == null || known.offset() < 0 || !known.matches(topicId)) {
+            return copy.expectedOffset() < 0;
+        }
+        return known.offset() == copy.expectedOffset()
+                && known.leaderEpoch() == copy.expectedLeaderEpoch()
+                && known.isCopy() == copy.expectsCopy();
+    }
+
+    /// Whether another copier, a stop or a consumer has overtaken a forward-only commit. A
     /// consumer's commit of the same offset is recognized by its leader epoch.
     private boolean isLateCopy(
-            String groupId, String topic, OffsetCommitRequestPartition requested) {
+            String groupId, TopicPartition partition, OffsetCommitRequestPartition requested) {
         if (!isCopy(requested)) {
             return false;
         }
-        CommittedOffset known =
-                offsets.get(groupId, new TopicPartition(topic, requested.partitionIndex()));
+        CommittedOffset known = offsets.get(groupId, partition);
         return known != null
                 && (known.offset() == requested.committedOffset()
                         ? known.leaderEpoch() > requested.committedLeaderEpoch()

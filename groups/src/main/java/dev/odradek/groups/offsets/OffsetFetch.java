@@ -1,6 +1,7 @@
 package dev.odradek.groups.offsets;
 
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
@@ -8,6 +9,7 @@ import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import java.util.LinkedHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,18 +21,39 @@ final class OffsetFetch {
     private final OffsetTable offsets;
     private final OpenTransactions transactions;
     private final Function<String, Uuid> topicIds;
+    private final BooleanSupplier recordsOrigins;
 
     OffsetFetch(
-            OffsetTable offsets, OpenTransactions transactions, Function<String, Uuid> topicIds) {
+            OffsetTable offsets,
+            OpenTransactions transactions,
+            Function<String, Uuid> topicIds,
+            BooleanSupplier recordsOrigins) {
+        this.recordsOrigins = recordsOrigins;
         this.topicIds = topicIds;
         this.offsets = offsets;
         this.transactions = transactions;
     }
 
     OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean requireStable) {
-        return request.topics() == null
-                ? fetchAll(request.groupId(), requireStable)
-                : fetchRequested(request, requireStable);
+        OffsetFetchResponseGroup response =
+                request.topics() == null
+                        ? fetchAll(request.groupId(), requireStable)
+                        : fetchRequested(request, requireStable);
+        if (OffsetOrigin.isQueried(request.unknownTaggedFields())
+                && recordsOrigins.getAsBoolean()) {
+            response.topics().forEach(topic -> addOrigins(request.groupId(), topic));
+        }
+        return response;
+    }
+
+    private void addOrigins(String groupId, OffsetFetchResponseTopics topic) {
+        for (OffsetFetchResponsePartitions each : topic.partitions()) {
+            CommittedOffset committed =
+                    offsets.get(groupId, new TopicPartition(topic.name(), each.partitionIndex()));
+            if (committed != null) {
+                each.unknownTaggedFields(OffsetOrigin.fields(committed.isCopy()));
+            }
+        }
     }
 
     /// Builds an error response in the form that the API version requires. Consumers older than 3.9

@@ -1,6 +1,7 @@
 package dev.odradek.groups.offsets;
 
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.coordinator.OffsetCommitKey;
 import dev.odradek.wire.coordinator.OffsetCommitValue;
@@ -32,6 +33,10 @@ public final class OffsetRecords {
                         .topicId(committed.topicId());
         boolean expires = committed.expiresAtMs() != CommittedOffset.NEVER;
         int version = withTopicId ? VERSION : VERSION_WITHOUT_TOPIC_ID;
+        if (committed.isCopy() && withTopicId && !expires) {
+            // The other versions have no tagged fields.
+            value.unknownTaggedFields(OffsetOrigin.fields(true));
+        }
         return CoordinatorRecord.of(
                 key(groupId, partition), value, expires ? VERSION_WITH_EXPIRY : version);
     }

@@ -21,7 +21,7 @@ class OffsetTableTest {
                 table.put(
                         groupId,
                         partition,
-                        new CommittedOffset(1, 0, metadata, 0, -1, Uuid.ZERO, 0));
+                        new CommittedOffset(1, 0, metadata, 0, -1, Uuid.ZERO, 0, false));
             } else {
                 table.remove(groupId, partition);
             }

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class OpenTransactionsTest {
     private static final TopicPartition FIRST = new TopicPartition("orders", 0);
     private static final TopicPartition SECOND = new TopicPartition("orders", 1);
-    private static final CommittedOffset TEN = new CommittedOffset(10, -1, "", 0, -1, Uuid.ZERO, 0);
+    private static final CommittedOffset TEN =
+            new CommittedOffset(10, -1, "", 0, -1, Uuid.ZERO, 0, false);
 
     private final OpenTransactions transactions = new OpenTransactions(new UndoLog());
 

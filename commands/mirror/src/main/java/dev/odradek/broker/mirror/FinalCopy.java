@@ -14,7 +14,8 @@ import dev.odradek.broker.mirror.compare.StopMarkers;
 import dev.odradek.broker.mirror.copy.CopyProgress;
 import dev.odradek.broker.mirror.groups.FinalOffsets;
 import dev.odradek.broker.mirror.groups.GroupRound;
-import dev.odradek.broker.mirror.groups.OffsetWriter;
+import dev.odradek.broker.mirror.groups.OffsetCopier;
+import dev.odradek.broker.mirror.groups.OffsetsOutcome;
 import dev.odradek.broker.mirror.groups.RemoteGroups;
 import dev.odradek.broker.mirror.groups.Waivers;
 import dev.odradek.broker.mirror.topics.StopAttempt;
@@ -116,7 +117,9 @@ final class FinalCopy {
     }
 
     private CompletableFuture<?> copyOffsets() {
-        return OffsetWriter.copy(target, last).thenAccept(OffsetWriter.Outcome::requireComplete);
+        return new OffsetCopier(source, target, last)
+                .copyAll(groups)
+                .thenAccept(OffsetsOutcome::requireComplete);
     }
 
     private CompletableFuture<?> compareGroups() {

@@ -11,6 +11,7 @@ import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.broker.mirror.cluster.StopWarning;
 import dev.odradek.broker.mirror.cluster.TopicConfigs;
 import dev.odradek.broker.mirror.compare.StopMarkers;
+import dev.odradek.broker.mirror.groups.DoubtfulOffsets;
 import dev.odradek.broker.mirror.groups.GroupRound;
 import dev.odradek.broker.mirror.groups.OffsetWriter;
 import dev.odradek.broker.mirror.groups.OffsetsAge;
@@ -63,6 +64,7 @@ public final class MirrorStop {
     private final List<StopWarning> warnings = new ArrayList<>();
     private final Map<TopicPartition, Long> finalEnds = new TreeMap<>();
     private List<OffsetsAge> offsetsAges = List.of();
+    private List<StopWarning> doubtfulGroups = List.of();
 
     /// @param timeoutMs how long each step is retried
     /// @param onWaiting receives the reasons for waiting
@@ -86,7 +88,7 @@ public final class MirrorStop {
     /// Stops the mirrors with the records and offsets that they have now, without contacting the
     /// source. Nothing that concerns groups can delay or fail that.
     ///
-    /// @param groups the groups whose offsets' retention is restarted
+    /// @param groups the groups whose offsets are checked, and whose retention is restarted
     public CompletableFuture<Result> now(Selection groups) {
         return step(
                         "No mirror was stopped",
@@ -104,8 +106,11 @@ public final class MirrorStop {
                                         this::readOffsetsAges),
                                 optionally(
                                         "Group offsets may expire early, because their retention was not restarted",
-                                        () -> renewOffsets(groups))))
-                .thenApply(_ -> result());
+                                        () -> checkAndRenewOffsets(groups))))
+                .thenApply(_ -> {
+                    warnings.addAll(doubtfulGroups);
+                    return result();
+                });
     }
 
     private void warnOfTopics() {
@@ -142,10 +147,11 @@ public final class MirrorStop {
                 });
     }
 
-    private CompletableFuture<?> renewOffsets(Selection groups) {
+    private CompletableFuture<?> checkAndRenewOffsets(Selection groups) {
         var reader = new RemoteGroups(target);
         return reader.read(groups)
                 .thenCompose(read -> {
+                    doubtfulGroups = DoubtfulOffsets.warnings(read.values(), chosen.keySet());
                     Set<String> topics =
                             Set.copyOf(MirroredTopics.select(target.view(), selection));
                     var offsets =

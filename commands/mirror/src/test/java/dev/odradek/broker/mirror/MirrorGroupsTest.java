@@ -120,6 +120,7 @@ class MirrorGroupsTest extends TwoClusters {
         run();
         target.group("moved").put("orders", own);
         target.group("ahead").put("orders", consumed(9));
+        target.group("deleted").put("orders", own);
         source.offsets.remove("deleted");
         settle();
         target.committedMs.clear();

@@ -85,14 +85,6 @@ class MirrorStopTest extends TwoClusters {
     }
 
     @Test
-    void aPlannedStopRejectsAGroupThatWasRewoundOnTheSource() {
-        source.group("g").put("orders", consumed(8));
-        run();
-        source.group("g").put("orders", consumed(2));
-        assertFails("ahead on the target", Stage.COPYING);
-    }
-
-    @Test
     void aPlannedStopRejectsAGroupThatConsumedAheadOnTheTarget() {
         source.group("g").put("orders", consumed(4));
         run();

@@ -89,6 +89,14 @@ public final class MirrorClients {
                         cluster.durability.hasLostIn(InternalTopics.GROUP_OFFSETS));
     }
 
+    /// Whether the group was last seen at a higher offset than it has in the source.
+    boolean isAheadOfSource(TopicPartition name) {
+        return offsets.get(name) instanceof Commit copy
+                && source.offsets.get(name) instanceof Commit original
+                && copy.offset() > original.offset()
+                && !hasOffsetOfSource(name);
+    }
+
     private void later(Runnable task) {
         if (!isEnded) {
             client.loop().schedule(random.nextLong(GAP_MS_MAX), task);
@@ -170,6 +178,11 @@ public final class MirrorClients {
                     for (var topic : response.topics()) {
                         for (var each : topic.partitions()) {
                             var name = new TopicPartition(topic.name(), each.partitionIndex());
+                            if (each.committedOffset() < 0) {
+                                offsets.remove(name);
+                                cluster.events.count(MirrorEvent.GROUP_OFFSET_REMOVED);
+                                continue;
+                            }
                             Commit commit = source.commitsByMetadata.get(each.metadata());
                             ViolationException.check(
                                     commit != null

@@ -4,6 +4,7 @@ package dev.odradek.broker.simulation.workload.mirror;
 public enum MirrorEvent {
     BATCH_COPIED,
     GROUP_OFFSET_COPIED,
+    GROUP_OFFSET_REMOVED,
     FETCH_REDIRECTED,
     RECORDS_WITHHELD,
     FETCH_SESSION_USED,

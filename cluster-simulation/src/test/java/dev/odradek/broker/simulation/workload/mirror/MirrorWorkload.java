@@ -330,6 +330,13 @@ public final class MirrorWorkload implements Workload {
                 end,
                 commands);
         copy(log.name).checkLeadsTo(log.batches.isEmpty() ? null : log.batches.getLast(), start);
+        ViolationException.check(
+                !clients.isAheadOfSource(log.name),
+                CATCHES_UP,
+                "the group is not moved back to %s of %s; %s",
+                source.offsets.get(log.name),
+                log.name,
+                commands);
     }
 
     private void checkStopped() {

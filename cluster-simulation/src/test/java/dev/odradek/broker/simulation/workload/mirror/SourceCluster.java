@@ -42,7 +42,7 @@ final class SourceCluster {
     ///
     /// @param metadata unique in the source
     /// @param outputEnds the stable ends of all partitions at the commit, which cover the group's
-    ///   output
+    ///   output; empty after a rewind, while the group repeats records
     record Commit(long offset, String metadata, Map<TopicPartition, Long> outputEnds) {}
 
     /// Whether the brokers have only the request versions of Kafka 2.1.
@@ -63,6 +63,7 @@ final class SourceCluster {
     private final SplittableRandom random;
     private final SourceFaults faults;
     private final Map<TopicPartition, TreeSet<Long>> starts = new HashMap<>();
+    private final Map<TopicPartition, Long> highestOffsets = new HashMap<>();
 
     /// Whether [#FRAGILE] has no other faults, which usually halt it first.
     private final boolean onlyLosesTombstones;
@@ -136,7 +137,7 @@ final class SourceCluster {
         }
         SourceLog log = any(logs());
         Topic topic = requireNonNull(topics.get(log.name.topic()));
-        switch (random.nextInt(33)) {
+        switch (random.nextInt(34)) {
             case 0, 1, 2, 3 -> commitOffset(log);
             case 4, 5, 6 -> endTransactions(log);
             case 7 -> faults.elect(log);
@@ -154,13 +155,18 @@ final class SourceCluster {
                     faults.changeConfigs(topic);
                 }
             }
+            case 15 -> rewind(log.name);
             default -> write(log);
         }
         target.operator.schedule(random.nextLong(STEP_MS_MAX), this::run);
     }
 
-    /// Stops the applications, whose transactions stay open.
+    /// Stops the applications, whose transactions stay open. The group may be rewound once more,
+    /// because only now are many of its offsets copied.
     void freeze() {
+        if (!isFrozen) {
+            logs().stream().filter(_ -> random.nextInt(3) == 0).forEach(log -> rewind(log.name));
+        }
         isFrozen = true;
     }
 
@@ -245,12 +251,28 @@ final class SourceCluster {
             return;
         }
         Map<TopicPartition, Long> ends = new TreeMap<>();
-        logs().stream()
-                .filter(log -> log.lastStableOffset() > log.start)
-                .forEach(log -> ends.put(log.name, log.lastStableOffset()));
-        var commit = new Commit(offset, "commit" + commitsByMetadata.size(), ends);
+        if (highestOffsets.merge(input.name, offset, Math::max) == offset) {
+            logs().stream()
+                    .filter(log -> log.lastStableOffset() > log.start)
+                    .forEach(log -> ends.put(log.name, log.lastStableOffset()));
+        }
+        commit(input.name, offset, ends);
+    }
+
+    private void commit(TopicPartition input, long offset, Map<TopicPartition, Long> outputEnds) {
+        var commit = new Commit(offset, "commit" + commitsByMetadata.size(), outputEnds);
         commitsByMetadata.put(commit.metadata, commit);
-        offsets.put(input.name, commit);
+        offsets.put(input, commit);
+    }
+
+    /// Moves the group back, or deletes its offset.
+    private void rewind(TopicPartition input) {
+        if (offsets.remove(input) instanceof Commit last) {
+            if (last.offset > 0 && random.nextInt(3) > 0) {
+                commit(input, random.nextLong(last.offset), Map.of());
+            }
+            target.note("rewound: the group in %s to %s".formatted(input, offsets.get(input)));
+        }
     }
 
     /// A log that has grown again hides a loss from a copier that compares only offsets.

@@ -144,10 +144,12 @@ final class OffsetsReport {
         originals
                 .values()
                 .forEach((group, offsets) -> {
+                    Map<TopicPartition, Committed> known = copies.getOrDefault(group, Map.of());
+                    boolean mayMoveBack = Committed.areCopies(known.values());
                     boolean isAhead = false;
                     for (var original : offsets.entrySet()) {
                         TopicPartition partition = original.getKey();
-                        Committed copy = copies.getOrDefault(group, Map.of()).get(partition);
+                        Committed copy = known.get(partition);
                         long offset = copy == null ? -1 : copy.offset();
                         if (!partitions.contains(partition)) {
                             continue;
@@ -155,6 +157,8 @@ final class OffsetsReport {
                         isAhead |= offset > original.getValue().offset();
                         if (offset < original.getValue().offset()) {
                             groupsBehind.add(group);
+                            topicsBehind.add(partition.topic());
+                        } else if (offset > original.getValue().offset() && mayMoveBack) {
                             topicsBehind.add(partition.topic());
                         }
                         if (copy == null) {
@@ -165,7 +169,9 @@ final class OffsetsReport {
                         obstacles.add(
                                 "Group ",
                                 group,
-                                " is ahead in the target, and is never moved back");
+                                mayMoveBack
+                                        ? " was rewound in the source, and waits for the copier"
+                                        : " is ahead in the target, and is not moved back, because it may have consumed there");
                     }
                 });
     }

@@ -108,7 +108,7 @@ public final class RemoteCluster implements AutoCloseable {
                 false, (to, cap) -> peers.open("mirror", to, loop, cap), bootstrap, loop);
     }
 
-    boolean isSource() {
+    public boolean isSource() {
         return isSource;
     }
 

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class CommitComparison {
     private enum Mismatch {
         LAGGING(Verdict.LAG, Kind.GROUP_OFFSETS, "is behind on the target"),
+        REWOUND(Verdict.LAG, Kind.GROUP_OFFSETS, "was rewound on the source"),
         AWAITS_STOP(
                 Verdict.NOTE,
                 Kind.SHARE_GROUP,
@@ -134,9 +135,10 @@ final class CommitComparison {
         partitions.addAll(to.keySet());
         partitions.retainAll(states.keySet());
         var mismatches = new EnumMap<Mismatch, List<TopicPartition>>(Mismatch.class);
+        boolean mayMoveBack = Committed.areCopies(to.values());
         for (TopicPartition each : partitions) {
             TargetState state = requireNonNull(states.get(each));
-            if (mismatch(state, isShareGroup, from.get(each), to.get(each))
+            if (mismatch(state, isShareGroup, mayMoveBack, from.get(each), to.get(each))
                     instanceof Mismatch found) {
                 mismatches.computeIfAbsent(found, _ -> new ArrayList<>()).add(each);
             }
@@ -164,6 +166,7 @@ final class CommitComparison {
     private static @Nullable Mismatch mismatch(
             TargetState state,
             boolean isShareGroup,
+            boolean mayMoveBack,
             @Nullable Committed original,
             @Nullable Committed copy) {
         boolean isWritable = state == TargetState.WRITABLE;
@@ -177,6 +180,9 @@ final class CommitComparison {
             return copy == null ? Mismatch.MISSING : Mismatch.BEHIND;
         }
         if (copy.offset() > original.offset()) {
+            if (mayMoveBack) {
+                return state == TargetState.FOLLOWING ? Mismatch.REWOUND : Mismatch.AHEAD;
+            }
             return isWritable ? Mismatch.MOVED : Mismatch.AHEAD;
         }
         if (copy.metadata().equals(original.metadata())) {

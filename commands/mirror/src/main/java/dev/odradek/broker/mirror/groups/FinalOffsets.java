@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 ///
 /// | A group | in a mirror | in a writable topic |
 /// | --- | --- | --- |
-/// | selected, and behind on the target | was copied | is copied if that is safe; named |
-/// | selected, and ahead on the target | has failed the stop | named |
+/// | selected, and behind on the target or rewound | was copied | is copied if that is safe; named |
+/// | selected, and moved ahead on the target | has failed the stop | named |
 /// | selected, and unreadable | has failed the stop | has failed the stop, or named |
 /// | with offsets only on the target | named | named |
 /// | not selected, and different, active or unreadable | named | named |
@@ -81,14 +81,13 @@ public final class FinalOffsets {
                                 .computeIfAbsent(group, _ -> new TreeSet<>())
                                 .addAll(offsets.keySet()));
         return points.recordLate(target, late)
-                .thenCompose(_ -> OffsetWriter.copy(target, late))
-                .thenAccept(OffsetWriter.Outcome::requireComplete);
+                .thenCompose(_ -> new OffsetCopier(source, target, late).copyListed())
+                .thenAccept(OffsetsOutcome::requireComplete);
     }
 
     /// Restarts the retention of the offsets that the latest [#settle] found.
     public CompletableFuture<?> renew() {
-        return OffsetWriter.renew(target, expiring)
-                .thenAccept(OffsetWriter.Outcome::requireComplete);
+        return OffsetWriter.renew(target, expiring).thenAccept(OffsetsOutcome::requireComplete);
     }
 
     /// Returns what the latest [#settle] found.
@@ -97,7 +96,7 @@ public final class FinalOffsets {
         copiedLate.forEach((group, copied) -> {
             List<TopicPartition> partitions = List.copyOf(copied);
             String text =
-                    "had read on in the source, so its offsets were moved forward in topics that were already writable: "
+                    "had read on or was rewound in the source, so its offsets were copied into topics that were already writable: "
                             + abbreviate(partitions);
             warnings.add(StopWarning.group(group, partitions, text));
         });

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Compares all groups of two clusters, selected or not, in the topics of a planned stop. It sends
@@ -106,12 +107,14 @@ final class GroupComparison {
     GroupRound lateOffsets() {
         var late = new GroupRound(new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
         for (String group : source.offsets().values().keySet()) {
-            List<TopicPartition> behind = behindInWritable(group);
-            if (selection.test(group) && !behind.isEmpty() && objection(group, behind) == null) {
+            List<TopicPartition> outdated = outdatedInWritable(group);
+            if (selection.test(group)
+                    && !outdated.isEmpty()
+                    && objection(group, outdated) == null) {
                 var offsets = new TreeMap<>(source.of(group));
-                offsets.keySet().retainAll(new TreeSet<>(behind));
+                offsets.keySet().retainAll(new TreeSet<>(outdated));
                 late.offsets().put(group, offsets);
-                behind.forEach(partition -> late.ends().put(partition, points.end(partition)));
+                outdated.forEach(partition -> late.ends().put(partition, points.end(partition)));
                 if (source.isShareGroup(group)) {
                     late.shareGroups().add(group);
                 }
@@ -120,8 +123,10 @@ final class GroupComparison {
         return late;
     }
 
-    private List<TopicPartition> behindInWritable(String group) {
-        return differences(group).getOrDefault(Difference.BEHIND, List.of()).stream()
+    private List<TopicPartition> outdatedInWritable(String group) {
+        var differences = differences(group);
+        return Stream.of(Difference.BEHIND, Difference.AHEAD)
+                .flatMap(kind -> differences.getOrDefault(kind, List.of()).stream())
                 .filter(partition -> writable.contains(partition.topic()))
                 .toList();
     }
@@ -146,7 +151,8 @@ final class GroupComparison {
         return target.hasHadMembers(group)
                 || target.offsets().errors().containsKey(group)
                 || target.of(group).values().stream().anyMatch(Committed::isByConsumer)
-                || differences(group).containsKey(Difference.AHEAD);
+                || (differences(group).containsKey(Difference.AHEAD)
+                        && !Committed.areCopies(target.of(group).values()));
     }
 
     /// Returns the source's offsets of the selected groups in the compared topics. The start
@@ -221,11 +227,11 @@ final class GroupComparison {
 
     private String advice(String group) {
         if (selection.test(group) || hasMoved(group)) {
-            String reason = objection(group, behindInWritable(group));
+            String reason = objection(group, outdatedInWritable(group));
             return ". Its offsets were not copied%s. Set them with %s --reset-offsets if they are wrong"
                     .formatted(
                             reason == null ? "" : ", because " + reason,
-                            OffsetWriter.resetTool(source.isShareGroup(group)));
+                            OffsetCopier.resetTool(source.isShareGroup(group)));
         }
         return ". To move it, shut it down on the source, and repeat the stop for this group";
     }

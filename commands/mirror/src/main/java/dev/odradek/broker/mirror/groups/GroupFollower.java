@@ -104,8 +104,32 @@ public final class GroupFollower {
                     return concat(List.of(reason), leftOut);
                 })
                 .thenCompose(lines ->
+                        isWaiting ? copyRewinds().thenApply(_ -> lines) : completedFuture(lines))
+                .thenCompose(lines ->
                         renewal.renewIfDue(topics.mirrors().keySet(), waivers)
                                 .thenApply(problems -> concat(lines, problems)));
+    }
+
+    /// Moves back the groups that were rewound in the source, although the snapshot has to wait. A
+    /// lower offset skips no record. Problems are left for the snapshot's commit to report.
+    private CompletableFuture<?> copyRewinds() {
+        var unbounded = new TreeMap<TopicPartition, Long>();
+        for (TopicPartition each : topics.copier().progress().keySet()) {
+            if (topics.mirrors().get(each.topic()) instanceof TopicMirror mirror
+                    && mirror.stage() == Stage.COPYING) {
+                unbounded.put(each, Long.MAX_VALUE);
+            }
+        }
+        return new RemoteGroups(source)
+                .read(selection)
+                .thenCompose(read -> {
+                    renewal.onSourceRead(read.values());
+                    var offsets = GroupRound.only(read.values(), unbounded::containsKey);
+                    var latest = new GroupRound(offsets, Set.of(), unbounded);
+                    return new OffsetCopier(source, target, latest).copyRewinds();
+                })
+                .thenApply(_ -> "")
+                .exceptionally(MirrorException::reason);
     }
 
     /// Updates the waivers if they can matter. A failure keeps the known ones.
@@ -131,8 +155,10 @@ public final class GroupFollower {
                     read.errors()
                             .forEach((group, error) ->
                                     unreadable.add(
-                                            "Group %s: Cannot read its offsets on the source: %s. Correct that, or exclude it with --exclude-groups"
-                                                    .formatted(group, error)));
+                                            "Group "
+                                                    + group
+                                                    + ": "
+                                                    + OffsetsOutcome.unreadable(source, error)));
                     // Refresh the metadata after reading the offsets. The groups may have written
                     // their output to a topic or partition that was created just before they
                     // committed.
@@ -213,7 +239,7 @@ public final class GroupFollower {
                     copying.orThrow("copy to");
                     requireVerified(round);
                     pending = null;
-                    return OffsetWriter.copy(target, round);
+                    return new OffsetCopier(source, target, round).copyAll(selection);
                 })
                 .thenCompose(outcome -> {
                     boolean isComplete = unreadable.isEmpty() && outcome.failed().isEmpty();

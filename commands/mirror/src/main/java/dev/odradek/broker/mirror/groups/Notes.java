@@ -63,7 +63,7 @@ final class Notes {
                                 batch -> commit(target, reader, kind, batch)));
     }
 
-    /// The commit is not forward-only, so that it also repairs a reset of all groups' offsets.
+    /// The commit has no condition, so that it also repairs a reset of all groups' offsets.
     private static CompletableFuture<?> commit(
             RemoteCluster target,
             RemoteGroups reader,
@@ -74,7 +74,8 @@ final class Notes {
             commits.put(note.getKey(), new Committed(MirrorNote.NO_OFFSET, note.getValue(), -1));
         }
         String group = kind.groupId();
-        return OffsetWriter.commit(target, reader.coordinator(group), group, commits, List.of())
+        return OffsetWriter.commit(
+                        target, reader.coordinator(group), group, commits, _ -> List.of())
                 .thenAccept(error -> check("write", kind, error));
     }
 

@@ -1,11 +1,15 @@
 package dev.odradek.broker.mirror.groups;
 
+import static dev.odradek.broker.mirror.groups.OffsetsOutcome.OR_EXCLUDE;
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.mirror.cluster.Futures;
-import dev.odradek.broker.mirror.cluster.MirrorException;
 import dev.odradek.broker.mirror.cluster.RemoteCluster;
+import dev.odradek.wire.CopyCommit;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.PrivateTag;
+import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.RawTaggedField;
 import dev.odradek.wire.message.Apis;
@@ -17,163 +21,151 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Commits group offsets on the target, and never moves one back.
+/// Changes group offsets on the target. Each commit replaces only the offset that was read before.
 public final class OffsetWriter {
-    private static final String ACCEPT = ", or exclude it with --exclude-groups";
-    private static final Committed NONE = new Committed(-1, "", -1);
+    private static final Logger LOG = LoggerFactory.getLogger(OffsetWriter.class);
 
-    /// The groups that did not get the source's offsets, each with the reason.
-    ///
-    /// @param skipped the groups that are left alone on purpose, like those that have moved
-    /// @param failed the groups for which a request failed
-    public record Outcome(SortedMap<String, String> skipped, SortedMap<String, String> failed) {
-        public List<String> lines() {
-            return Stream.concat(failed.entrySet().stream(), skipped.entrySet().stream())
-                    .map(each -> "Group " + each.getKey() + ": " + each.getValue())
-                    .toList();
-        }
+    /// Returns the changes for a group that has the offsets `known` on the target.
+    interface ChangePlanner {
+        Map<TopicPartition, OffsetChange> plan(String group, Map<TopicPartition, Committed> known);
+    }
 
-        /// Throws a [MirrorException] that names the first group, if there is one.
-        public void requireComplete() {
-            if (!failed.isEmpty() || !skipped.isEmpty()) {
-                throw new MirrorException(lines().getFirst());
-            }
-        }
+    /// Removes the changes that must not be committed from those of a batch of groups.
+    interface ChangeFilter {
+        CompletableFuture<?> apply(Map<String, Map<TopicPartition, OffsetChange>> planned);
     }
 
     private final RemoteCluster target;
     private final Set<String> shareGroups;
-    private final Outcome outcome = new Outcome(new TreeMap<>(), new TreeMap<>());
+    private final OffsetsOutcome outcome;
 
-    private OffsetWriter(RemoteCluster target, Set<String> shareGroups) {
+    OffsetWriter(RemoteCluster target, Set<String> shareGroups, OffsetsOutcome outcome) {
         this.target = target;
         this.shareGroups = shareGroups;
-    }
-
-    /// Commits those offsets of `round` that are ahead of the target's.
-    public static CompletableFuture<Outcome> copy(RemoteCluster target, GroupRound round) {
-        var writer = new OffsetWriter(target, round.shareGroups());
-        return writer.update(
-                round.offsets().keySet(), (group, known) -> writer.advanced(round, group, known));
+        this.outcome = outcome;
     }
 
     /// Commits the target's own offsets again, unchanged, which restarts their retention. The
-    /// offsets of a group with members do not expire, so the outcome omits such a group.
+    /// outcome has only failures, because the offsets of a group with members do not expire.
     ///
-    /// @param limits the offsets to renew; one that is higher on the target is left to expire
-    public static CompletableFuture<Outcome> renew(
+    /// @param limits the offsets to renew; one that is higher on the target is left to expire. If
+    ///   they are the source's, an equal offset that no consumer has committed becomes a copy. So a
+    ///   group follows rewinds again after it was reset on the target, or copied without an origin
+    public static CompletableFuture<OffsetsOutcome> renew(
             RemoteCluster target, Map<String, Map<TopicPartition, Committed>> limits) {
-        return new OffsetWriter(target, Set.of())
+        return new OffsetWriter(target, Set.of(), new OffsetsOutcome())
                 .update(
                         limits.keySet(),
-                        (group, known) -> upTo(limits.getOrDefault(group, Map.of()), known))
-                .thenApply(outcome -> new Outcome(new TreeMap<>(), outcome.failed));
+                        (group, known) -> renewals(limits.getOrDefault(group, Map.of()), known),
+                        _ -> completedFuture(true))
+                .thenApply(outcome ->
+                        new OffsetsOutcome(new TreeMap<>(), outcome.failed(), new TreeSet<>()));
     }
 
-    private static Map<TopicPartition, Committed> upTo(
-            Map<TopicPartition, Committed> limits, Map<TopicPartition, Committed> known) {
-        var kept = new TreeMap<>(known);
-        kept.entrySet()
-                .removeIf(each ->
-                        each.getValue().offset()
-                                > limits.getOrDefault(each.getKey(), NONE).offset());
-        return kept;
-    }
-
-    private Map<TopicPartition, Committed> advanced(
-            GroupRound round, String group, Map<TopicPartition, Committed> current) {
-        var changes = new TreeMap<TopicPartition, Committed>();
-        for (var entry : round.offsets().getOrDefault(group, Map.of()).entrySet()) {
-            TopicPartition partition = entry.getKey();
-            Committed wanted = entry.getValue();
-            Committed known = current.getOrDefault(partition, NONE);
-            if (wanted.offset() > round.ends().getOrDefault(partition, -1L)) {
-                outcome.skipped.put(
-                        group,
-                        "Its offset on the source is beyond the end of %s. Reset it%s"
-                                .formatted(partition, ACCEPT));
-            } else if (wanted.offset() < known.offset()) {
-                outcome.skipped.put(
-                        group,
-                        "It is ahead on the target in %s (offset %s, source %s), and would skip records. Reset it there with %s%s if it has moved"
-                                .formatted(
-                                        partition,
-                                        known.offset(),
-                                        wanted.offset(),
-                                        resetTool(shareGroups.contains(group)),
-                                        ACCEPT));
-            } else if (wanted.offset() > known.offset()
-                    || (!known.isByConsumer() && !wanted.metadata().equals(known.metadata()))) {
-                changes.put(partition, new Committed(wanted.offset(), wanted.metadata(), -1));
+    private static Map<TopicPartition, OffsetChange> renewals(
+            Map<TopicPartition, Committed> limits, Map<TopicPartition, Committed> current) {
+        var changes = new TreeMap<TopicPartition, OffsetChange>();
+        current.forEach((partition, known) -> {
+            Committed limit = limits.getOrDefault(partition, Committed.NONE);
+            boolean isAdopted =
+                    limit.origin() != OffsetOrigin.CLIENT
+                            && !known.isByConsumer()
+                            && known.toCopy().equals(limit.toCopy());
+            if (known.offset() <= limit.offset()) {
+                changes.put(partition, new OffsetChange(known, isAdopted ? known.toCopy() : known));
             }
-        }
+        });
         return changes;
     }
 
-    static String resetTool(boolean isShareGroup) {
-        return isShareGroup ? "kafka-share-groups.sh" : "kafka-consumer-groups.sh";
-    }
-
-    /// @param changes returns the offsets to commit, given a group and its offsets on the target
-    private CompletableFuture<Outcome> update(
-            Collection<String> groups,
-            BiFunction<String, Map<TopicPartition, Committed>, Map<TopicPartition, Committed>>
-                    changes) {
+    CompletableFuture<OffsetsOutcome> update(
+            Collection<String> groups, ChangePlanner planner, ChangeFilter filter) {
         return Futures.inBatches(
                         groups,
                         RemoteGroups.GROUPS_PER_REQUEST,
-                        batch -> {
-                            var reader = new RemoteGroups(target);
-                            return reader.find(batch, shareGroups)
-                                    .thenCompose(current -> {
-                                        current.errors().forEach(this::onUnreadable);
-                                        var wanted = new TreeMap<>(current.values());
-                                        wanted.replaceAll(changes);
-                                        wanted.values().removeIf(Map::isEmpty);
-                                        return Futures.all(
-                                                wanted.entrySet(),
-                                                each ->
-                                                        send(
-                                                                reader,
-                                                                each.getKey(),
-                                                                each.getValue()));
-                                    });
-                        })
+                        batch -> updateBatch(batch, planner, filter))
                 .thenApply(_ -> outcome);
     }
 
-    private void onUnreadable(String group, Object error) {
-        outcome.failed.put(
-                group,
-                "Cannot read its offsets on the target: %s. Correct that%s"
-                        .formatted(error, ACCEPT));
+    private CompletableFuture<?> updateBatch(
+            List<String> groups, ChangePlanner planner, ChangeFilter filter) {
+        var reader = new RemoteGroups(target);
+        var planned = new TreeMap<String, Map<TopicPartition, OffsetChange>>();
+        return reader.find(groups, shareGroups)
+                .thenCompose(current -> {
+                    current.errors()
+                            .forEach((group, error) ->
+                                    outcome.failed()
+                                            .put(group, OffsetsOutcome.unreadable(target, error)));
+                    current.values()
+                            .forEach((group, known) ->
+                                    planned.put(group, planner.plan(group, known)));
+                    planned.values().removeIf(Map::isEmpty);
+                    return filter.apply(planned);
+                })
+                .thenCompose(_ -> {
+                    planned.values().removeIf(Map::isEmpty);
+                    return Futures.all(
+                            planned.entrySet(),
+                            each -> send(reader, each.getKey(), each.getValue()));
+                });
     }
 
     private CompletableFuture<?> send(
-            RemoteGroups reader, String group, Map<TopicPartition, Committed> offsets) {
+            RemoteGroups reader, String group, Map<TopicPartition, OffsetChange> changes) {
         PeerAddress coordinator = reader.coordinator(group);
-        List<RawTaggedField> tags = List.of(PrivateTag.FORWARD_ONLY.field(new byte[0]));
+        var offsets = new TreeMap<TopicPartition, Committed>();
+        changes.forEach((partition, change) -> offsets.put(partition, change.to()));
         CompletableFuture<ErrorCode> sent =
                 shareGroups.contains(group)
                         ? ShareOffsets.alter(target, coordinator, group, offsets)
-                        : commit(target, coordinator, group, offsets, tags);
+                        : commit(
+                                target,
+                                coordinator,
+                                group,
+                                offsets,
+                                partition ->
+                                        requireNonNull(changes.get(partition))
+                                                .condition()
+                                                .fields());
         return sent.thenAccept(error -> {
-            if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.NON_EMPTY_GROUP) {
-                outcome.skipped.put(
+            if (error == ErrorCode.NONE) {
+                logBackward(group, changes);
+            } else if (error == CopyCommit.CONFLICT) {
+                outcome.overtaken().add(group);
+            } else if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.NON_EMPTY_GROUP) {
+                outcome.skipped()
+                        .put(
+                                group,
+                                "It has members on the target, so its offsets are not copied. Stop them"
+                                        + OR_EXCLUDE);
+            } else {
+                outcome.failed()
+                        .put(
+                                group,
+                                "The target rejected its offsets with %s. Correct that%s"
+                                        .formatted(error, OR_EXCLUDE));
+            }
+        });
+    }
+
+    /// Logs the replaced offsets, which neither cluster has any more.
+    private static void logBackward(String group, Map<TopicPartition, OffsetChange> changes) {
+        changes.forEach((partition, change) -> {
+            if (change.isBackward()) {
+                LOG.info(
+                        "Moved group {} back in {} from offset {} to {}, as in the source",
                         group,
-                        "It has members on the target, so its offsets are not copied. Stop them"
-                                + ACCEPT);
-            } else if (error != ErrorCode.NONE) {
-                outcome.failed.put(
-                        group,
-                        "The target rejected its offsets with %s. Correct that%s"
-                                .formatted(error, ACCEPT));
+                        partition,
+                        change.from().offset(),
+                        change.isRemoval() ? "no offset" : change.to().offset());
             }
         });
     }
@@ -187,7 +179,7 @@ public final class OffsetWriter {
             PeerAddress coordinator,
             String group,
             Map<TopicPartition, Committed> offsets,
-            List<RawTaggedField> tags) {
+            Function<TopicPartition, List<RawTaggedField>> tags) {
         var topics = new TreeMap<String, OffsetCommitRequestTopic>();
         offsets.forEach((partition, committed) ->
                 topics.computeIfAbsent(
@@ -200,7 +192,7 @@ public final class OffsetWriter {
                                         .committedOffset(committed.offset())
                                         .committedLeaderEpoch(committed.leaderEpoch())
                                         .committedMetadata(committed.metadata())
-                                        .unknownTaggedFields(tags)));
+                                        .unknownTaggedFields(tags.apply(partition))));
         var request = new OffsetCommitRequest().groupId(group).topics(List.copyOf(topics.values()));
         return target.send(coordinator, Apis.OFFSET_COMMIT, _ -> request)
                 .thenApply(OffsetWriter::firstError);

@@ -2,6 +2,7 @@ package dev.odradek.broker.mirror.groups;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.mirror.cluster.Futures;
@@ -13,7 +14,9 @@ import dev.odradek.broker.mirror.cluster.Selection;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.MirrorNote;
+import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.RawTaggedField;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeGroupsRequest;
 import dev.odradek.wire.message.FindCoordinatorRequest;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +38,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the committed offsets of the groups of one cluster. It caches their coordinators, so use a
 /// new instance each time that group offsets are copied.
@@ -53,6 +58,7 @@ public final class RemoteGroups {
     private final Map<String, String> states = new HashMap<>();
     private final Map<String, String> protocolTypes = new TreeMap<>();
     private final Results<String, Map<TopicPartition, Committed>> offsets = new Results<>();
+    private @Nullable CompletableFuture<?> listing;
 
     public RemoteGroups(RemoteCluster cluster) {
         this(cluster, false);
@@ -69,18 +75,84 @@ public final class RemoteGroups {
     /// it would create the offsets topic on a source that has none. Share groups are omitted.
     public CompletableFuture<Results<String, Map<TopicPartition, Committed>>> read(
             Selection selection) {
-        return list(selection, false)
-                .thenCompose(_ ->
-                        fetchAll(
-                                coordinators.keySet().stream()
-                                        .filter(group -> !isShareGroup(group))
-                                        .toList()));
+        return list(selection, false).thenCompose(_ -> fetchAll(ordinaryGroups()));
     }
 
     /// Like [#read], but asks every broker, and includes the start offsets of share groups.
     public CompletableFuture<Results<String, Map<TopicPartition, Committed>>> readWithShareGroups(
             Predicate<String> selection) {
         return list(selection, true).thenCompose(_ -> fetchAll(coordinators.keySet()));
+    }
+
+    /// Lists the matching groups, without share groups, from the brokers of the current metadata.
+    CompletableFuture<List<String>> names(Predicate<String> selection) {
+        return completedFuture(cluster.view())
+                .thenCompose(view -> list(view, selection, false))
+                .thenApply(_ -> ordinaryGroups());
+    }
+
+    private List<String> ordinaryGroups() {
+        return coordinators.keySet().stream().filter(group -> !isShareGroup(group)).toList();
+    }
+
+    /// Reads groups that need not exist, without FindCoordinator. Only the first call lists groups.
+    ///
+    /// A group is also unlisted while its coordinator changes, or if the user may not describe it.
+    /// So all brokers are asked for it, and only its coordinator can report that it has no offsets.
+    CompletableFuture<Results<String, Map<TopicPartition, Committed>>> readFromCoordinators(
+            List<String> groups) {
+        if (listing == null) {
+            listing = names(_ -> true);
+        }
+        var results = new Results<String, Map<TopicPartition, Committed>>();
+        return listing.thenCompose(_ ->
+                        Futures.all(
+                                possibleCoordinators(groups).entrySet(),
+                                each -> readAt(each.getKey(), each.getValue(), results)))
+                .thenApply(_ -> {
+                    results.errors().keySet().removeAll(results.values().keySet());
+                    return results;
+                });
+    }
+
+    private Map<PeerAddress, List<String>> possibleCoordinators(List<String> groups) {
+        var byBroker = new LinkedHashMap<PeerAddress, List<String>>();
+        for (String group : groups) {
+            Collection<PeerAddress> brokers =
+                    coordinators.get(group) instanceof PeerAddress known
+                            ? List.of(known)
+                            : candidates(cluster.view(), false);
+            brokers.forEach(
+                    each -> byBroker.computeIfAbsent(each, _ -> new ArrayList<>()).add(group));
+        }
+        return byBroker;
+    }
+
+    private CompletableFuture<?> readAt(
+            PeerAddress broker,
+            List<String> groups,
+            Results<String, Map<TopicPartition, Committed>> results) {
+        var reader = new RemoteGroups(cluster);
+        for (String group : groups) {
+            reader.coordinators.put(group, broker);
+            reader.protocolTypes.put(group, protocolTypes.getOrDefault(group, ""));
+        }
+        return reader.fetchAll(groups)
+                .thenAccept(read -> {
+                    results.values().putAll(read.values());
+                    read.errors()
+                            .forEach((group, error) ->
+                                    results.errors()
+                                            .merge(
+                                                    group,
+                                                    error,
+                                                    (first, next) ->
+                                                            first.code()
+                                                                            == ErrorCode
+                                                                                    .NOT_COORDINATOR
+                                                                    ? next
+                                                                    : first));
+                });
     }
 
     /// Returns all groups that were listed, also those that do not match.
@@ -113,9 +185,12 @@ public final class RemoteGroups {
     }
 
     private CompletableFuture<?> list(Predicate<String> selection, boolean asksAll) {
-        return cluster.refresh()
-                .thenCompose(view ->
-                        Futures.all(candidates(view, asksAll), broker -> list(broker, selection)));
+        return cluster.refresh().thenCompose(view -> list(view, selection, asksAll));
+    }
+
+    private CompletableFuture<?> list(
+            RemoteMetadata view, Predicate<String> selection, boolean asksAll) {
+        return Futures.all(candidates(view, asksAll), broker -> list(broker, selection));
     }
 
     /// Returns the brokers to list groups from: only the leaders of the offsets topic, so that an
@@ -258,9 +333,14 @@ public final class RemoteGroups {
         if (version < BATCHED_SINCE) {
             return request.groupId(groups.getFirst()).topics(null);
         }
+        List<RawTaggedField> tags = cluster.isSource() ? List.of() : OffsetOrigin.query();
         return request.groups(
                 groups.stream()
-                        .map(id -> new OffsetFetchRequestGroup().groupId(id).topics(null))
+                        .map(id ->
+                                new OffsetFetchRequestGroup()
+                                        .groupId(id)
+                                        .topics(null)
+                                        .unknownTaggedFields(tags))
                         .toList());
     }
 
@@ -286,7 +366,8 @@ public final class RemoteGroups {
                             new Committed(
                                     each.committedOffset(),
                                     requireNonNullElse(each.metadata(), ""),
-                                    each.committedLeaderEpoch());
+                                    each.committedLeaderEpoch(),
+                                    OffsetOrigin.find(each.unknownTaggedFields()));
                     add(
                             group.groupId(),
                             topic.name(),

@@ -1,5 +1,5 @@
-/// Copies the committed offsets of groups, only forward and never ahead of the records. Records
-/// their age, and compares them for a stop.
+/// Copies the committed offsets of groups, never ahead of the records. Records their age, and
+/// compares them for a stop.
 ///
 /// Threads: the command's event loop.
 @NullMarked

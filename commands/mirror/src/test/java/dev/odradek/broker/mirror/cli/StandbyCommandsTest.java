@@ -78,6 +78,14 @@ class StandbyCommandsTest {
     }
 
     @Test
+    void describeFailsIfNoCopierFollowsARewind() {
+        recordCopy(HOUR_MS, "");
+        target.copy("shop", "orders", new Committed(9, "", -1));
+        assertThat(describe()).isFalse();
+        assertThat(output()).contains("shop was rewound in the source", "out of date");
+    }
+
+    @Test
     void describePointsToTheCopierIfItFindsNoCauseOfOldOffsets() {
         recordCopy(HOUR_MS, "");
         readOn();

@@ -14,10 +14,11 @@ import dev.odradek.metadata.TopicMirror;
 import dev.odradek.metadata.TopicMirror.Stage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
+import dev.odradek.wire.CopyCommit;
 import dev.odradek.wire.CopyWrite;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.MirrorNote;
-import dev.odradek.wire.PrivateTag;
+import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageWriter;
@@ -97,7 +98,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -185,6 +188,7 @@ public final class ModelCluster {
     public String id;
     public int brokers = 2;
     public boolean mayAlterCluster = true;
+    public boolean recordsOrigins = true;
 
     /// The brokers at which every request fails, by ID.
     public final Set<Integer> unreachable = new HashSet<>();
@@ -202,6 +206,10 @@ public final class ModelCluster {
 
     /// Called before each request, which fails if the result is false.
     public Predicate<Message> accepts = _ -> true;
+
+    /// The offsets with the origin COPY, by identity, so that none that a test stores is among
+    /// them.
+    private final Set<Committed> copies = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final VirtualLoop loop;
     private final boolean isSource;
@@ -237,6 +245,12 @@ public final class ModelCluster {
     public Map<String, Committed> group(String name) {
         return (MirrorNote.isNoteGroup(name) ? notes : offsets)
                 .computeIfAbsent(name, _ -> new TreeMap<>());
+    }
+
+    /// Stores an offset with the origin COPY.
+    public void copy(String group, String topic, Committed offset) {
+        group(group).put(topic, offset);
+        copies.add(offset);
     }
 
     public Map<String, Committed> shareGroup(String name) {
@@ -619,6 +633,10 @@ public final class ModelCluster {
                 .forEach((topic, at) -> {
                     var partition =
                             new OffsetFetchResponsePartitions()
+                                    .unknownTaggedFields(
+                                            recordsOrigins
+                                                    ? OffsetOrigin.fields(copies.contains(at))
+                                                    : List.of())
                                     .committedOffset(at.offset())
                                     .metadata(at.metadata())
                                     .committedLeaderEpoch(at.leaderEpoch());
@@ -637,18 +655,28 @@ public final class ModelCluster {
         }
         for (var topic : request.topics()) {
             var at = topic.partitions().getFirst();
-            assertThat(PrivateTag.FORWARD_ONLY.find(at.unknownTaggedFields()) == null)
-                    .isEqualTo(MirrorNote.isNoteGroup(request.groupId()));
+            CopyCommit copy = CopyCommit.find(at.unknownTaggedFields());
+            assertThat(copy == null).isEqualTo(MirrorNote.isNoteGroup(request.groupId()));
+            Map<String, Committed> group = group(request.groupId());
+            if (copy != null && !holds(copy, group.get(topic.name()))) {
+                return Apis.OFFSET_COMMIT.errorReply(request, (short) 9, CopyCommit.CONFLICT);
+            }
             committedMs.put(request.groupId(), loop.wallMs());
-            group(request.groupId())
-                    .put(
-                            topic.name(),
-                            new Committed(
-                                    at.committedOffset(),
-                                    requireNonNull(at.committedMetadata()),
-                                    at.committedLeaderEpoch()));
+            var committed =
+                    new Committed(
+                            at.committedOffset(),
+                            requireNonNull(at.committedMetadata()),
+                            at.committedLeaderEpoch());
+            group.put(topic.name(), committed);
+            if (copy != null && copy.isCopy()) {
+                copies.add(committed);
+            }
         }
         return new OffsetCommitResponse();
+    }
+
+    private static boolean holds(CopyCommit copy, @Nullable Committed known) {
+        return copy.expectedOffset() == (known == null ? -1 : known.offset());
     }
 
     private static <T, R> List<R> map(Collection<T> items, Function<T, R> mapper) {

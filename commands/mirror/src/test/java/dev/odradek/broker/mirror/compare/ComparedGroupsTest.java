@@ -7,6 +7,7 @@ import dev.odradek.broker.mirror.groups.Committed;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.MirrorNote;
+import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.TopicPartition;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,15 @@ class ComparedGroupsTest extends MirroredPair {
 
         assertThat(String.join("", compare())).isEqualTo(expected);
         assertThat(total.groups()).isEqualTo(1);
+    }
+
+    @Test
+    void aRewindIsLagUntilTheStop() {
+        commit(source, "billing", 5);
+        target.groups.put("billing", Map.of(ORDERS, new Committed(6, "", -1, OffsetOrigin.COPY)));
+        assertThat(compare()).containsExactly("lag group-offsets");
+        stopMirror();
+        assertThat(compare()).contains("difference group-offsets");
     }
 
     @Test

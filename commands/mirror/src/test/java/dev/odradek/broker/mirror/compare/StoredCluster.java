@@ -13,6 +13,7 @@ import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
@@ -332,6 +333,9 @@ final class StoredCluster {
                 .forEach((partition, commit) -> {
                     var offset =
                             new OffsetFetchResponsePartitions()
+                                    .unknownTaggedFields(
+                                            OffsetOrigin.fields(
+                                                    commit.origin() == OffsetOrigin.COPY))
                                     .partitionIndex(partition.partition())
                                     .committedOffset(commit.offset())
                                     .committedLeaderEpoch(commit.leaderEpoch())
