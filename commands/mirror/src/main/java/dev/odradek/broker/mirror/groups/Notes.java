@@ -63,7 +63,7 @@ final class Notes {
                                 batch -> commit(target, reader, kind, batch)));
     }
 
-    /// The commit is not forward-only, so that it also repairs a reset of all groups' offsets.
+    /// The commit has no condition, so that it also repairs a reset of all groups' offsets.
     private static CompletableFuture<?> commit(
             RemoteCluster target,
             RemoteGroups reader,
@@ -74,14 +74,16 @@ final class Notes {
             commits.put(note.getKey(), new Committed(MirrorNote.NO_OFFSET, note.getValue(), -1));
         }
         String group = kind.groupId();
-        return OffsetWriter.commit(target, reader.coordinator(group), group, commits, List.of())
+        return OffsetWriter.commit(
+                        target, reader.coordinator(group), group, commits, _ -> List.of())
                 .thenAccept(error -> check("write", kind, error));
     }
 
     private static void check(String action, MirrorNote kind, ErrorCode error) {
         if (error == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
             throw new MirrorException(
-                    "The user of the target needs the permission READ on group " + kind.groupId(),
+                    "The user of the target needs the permission READ on group %s, and to change it also ALTER on the cluster"
+                            .formatted(kind.groupId()),
                     true);
         }
         if (error != ErrorCode.NONE) {
