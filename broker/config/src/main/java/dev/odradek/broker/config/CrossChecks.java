@@ -115,16 +115,9 @@ final class CrossChecks {
     }
 
     private void logs() {
-        long rollMs = LogTimes.rollMs(config);
-        require(rollMs >= 1, LogSettings.LOG_ROLL_MS, rollMs, "must be at least 1");
-        long jitterMs = LogTimes.rollJitterMs(config);
-        require(jitterMs >= 0, LogSettings.LOG_ROLL_JITTER_MS, jitterMs, "must be at least 0");
-        long retentionMs = LogTimes.retentionMs(config);
-        require(
-                retentionMs >= 1 || retentionMs == -1,
-                LogSettings.LOG_RETENTION_MS,
-                retentionMs,
-                "must be at least 1, or -1 for unlimited retention");
+        checkAlone(LogSettings.LOG_ROLL_MS, LogTimes.rollMs(config));
+        checkAlone(LogSettings.LOG_ROLL_JITTER_MS, LogTimes.rollJitterMs(config));
+        checkAlone(LogSettings.LOG_RETENTION_MS, LogTimes.retentionMs(config));
         long dedupeBytes = config.get(CleanerSettings.LOG_CLEANER_DEDUPE_BUFFER_SIZE);
         int cleaners = config.get(CleanerSettings.LOG_CLEANER_THREADS);
         require(
@@ -137,15 +130,43 @@ final class CrossChecks {
         }
     }
 
+    /// Checks those constraints of a setting that hold whatever the other settings are.
+    ///
+    /// @throws InvalidSettingException if the value violates one
+    static void checkAlone(Setting<?> setting, Object value) {
+        if (setting.equals(LogSettings.LOG_ROLL_MS)) {
+            require((long) value >= 1, setting, value, "must be at least 1");
+        } else if (setting.equals(LogSettings.LOG_ROLL_JITTER_MS)) {
+            require((long) value >= 0, setting, value, "must be at least 0");
+        } else if (setting.equals(LogSettings.LOG_RETENTION_MS)) {
+            require(
+                    (long) value != 0,
+                    setting,
+                    value,
+                    "must be at least 1, or -1 for unlimited retention");
+        } else if (setting.equals(NetworkSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES)) {
+            var _ = ipOverrides((String) value);
+        }
+    }
+
     private void cordonedDirs() {
         Setting<List<String>> setting = LogSettings.CORDONED_LOG_DIRS;
         List<String> cordoned = config.get(setting);
         List<String> dirs = config.logDirNames();
         require(
-                cordoned.contains(ALL_DIRS) ? cordoned.size() == 1 : dirs.containsAll(cordoned),
+                cordoned.contains(ALL_DIRS)
+                        ? cordoned.size() == 1
+                        : cordoned.isEmpty() || cordonsOnlyLogDirs(),
                 setting,
                 String.join(",", cordoned),
                 "must be either * or a subset of the log directories " + String.join(",", dirs));
+    }
+
+    /// Compares absolute paths, because DescribeLogDirs reports those.
+    private boolean cordonsOnlyLogDirs() {
+        var dirs = config.logDirs().stream().map(dir -> dir.toAbsolutePath()).toList();
+        return config.cordonedLogDirs().stream()
+                .allMatch(dir -> dirs.contains(dir.toAbsolutePath()));
     }
 
     private void replication() {

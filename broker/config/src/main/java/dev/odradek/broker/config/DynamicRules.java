@@ -135,6 +135,11 @@ public final class DynamicRules {
                 throw new InvalidSettingException(
                         "Invalid value %s for configuration %s: %s".formatted(text, name, mistake));
             }
+            // A broker checks these with its whole configuration, and redacts variables in the
+            // error.
+            if (value != null && variables == null) {
+                CrossChecks.checkAlone(setting, value);
+            }
         });
         if (forOneBroker) {
             rejectMatching(

@@ -16,11 +16,14 @@ import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.controller.config.ConfigChange;
 import dev.odradek.controller.config.ConfigChange.Operation;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigChangesTest {
     private final BrokerConfig broker = BrokerConfig.of(StartTest.minimal());
@@ -111,6 +114,27 @@ class ConfigChangesTest {
                 changes.incremental(Scope.BROKER, "x", Map.of(), List.of()),
                 42,
                 "Node id must be an integer, but it is: x");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "log.retention.ms, 0",
+        "log.roll.ms, 0",
+        "log.roll.jitter.ms, -1",
+        "max.connections.per.ip.overrides, h"
+    })
+    void controllerRejectsValueThatEveryBrokerWouldReject(String name, String value) {
+        assertThat(ConfigChanges.validateForAnyBroker(Map.of(name, value), Map.of(), false))
+                .isNotNull()
+                .isEqualTo(broker("", name, value));
+    }
+
+    @Test
+    void cordonsRelativeLogDirectoryByItsAbsolutePath() {
+        var node = new ConfigChanges(StartTest.with("log.dirs", "data/a,data/b"));
+        var cordon = Map.of("cordoned.log.dirs", Path.of("data/b").toAbsolutePath().toString());
+
+        assertThat(node.replace(Scope.BROKER, "1", Map.of(), cordon)).isInstanceOf(Accepted.class);
     }
 
     @Test
