@@ -20,6 +20,7 @@ import static dev.odradek.metadata.ResourceType.TRANSACTIONAL_ID;
 import dev.odradek.broker.security.acl.Rule.Effect;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.wire.CopyWrite;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteRecordsRequest;
@@ -39,6 +40,14 @@ import org.jspecify.annotations.Nullable;
 /// Rules for writing, reading and deleting the records of partitions.
 final class RecordRules {
     private static final int PRODUCE_IDS_SINCE = 13;
+
+    private static final Rule<ListOffsetsRequest, ListOffsetsResponse> DESCRIBE_LISTED_TOPICS =
+            each(
+                    DESCRIBE,
+                    TOPIC,
+                    ListOffsetsRequest::topics,
+                    topic -> topic.name(),
+                    ListOffsetsResponse::topics);
 
     private RecordRules() {}
 
@@ -87,12 +96,10 @@ final class RecordRules {
                 elsewhere(READ, TOPIC, Effect.EACH));
         table.broker(
                 Apis.LIST_OFFSETS,
-                each(
-                        DESCRIBE,
-                        TOPIC,
-                        ListOffsetsRequest::topics,
-                        topic -> topic.name(),
-                        ListOffsetsResponse::topics));
+                when(
+                        "follower broker, instead of Describe",
+                        elsewhere(CLUSTER_ACTION, CLUSTER, Effect.EACH)),
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, RecordRules::listOffsets));
         table.broker(
                 Apis.OFFSET_FOR_LEADER_EPOCH,
                 orOnCluster(
@@ -122,6 +129,17 @@ final class RecordRules {
                                         ? null
                                         : topic.name(),
                         DescribeProducersResponse::topics));
+    }
+
+    /// A follower lists offsets when its position is out of range, so the permission to replicate
+    /// must suffice for that.
+    private static void listOffsets(
+            CheckedRequest<ListOffsetsRequest, ListOffsetsResponse> request) {
+        if (request.message().replicaId() == ReplicaIds.CONSUMER
+                || !request.isAllowed(
+                        CLUSTER_ACTION, CLUSTER, CLUSTER_NAME, Action.Purpose.FILTER)) {
+            DESCRIBE_LISTED_TOPICS.check().of(request);
+        }
     }
 
     private static @Nullable String producedTopic(

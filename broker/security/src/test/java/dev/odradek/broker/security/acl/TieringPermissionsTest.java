@@ -19,12 +19,15 @@ import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopicConfig;
 import dev.odradek.wire.message.CreateTopicsResponse;
 import dev.odradek.wire.message.DeleteRecordsRequest;
+import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.message.ProduceRequest;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The clients of these tests have permissions on the cluster only.
 class TieringPermissionsTest {
@@ -103,6 +106,23 @@ class TieringPermissionsTest {
                 request);
 
         assertThat(request.topics()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLUSTER_ACTION, 2, true", "CLUSTER_ACTION, -1, false", "DESCRIBE, 2, false"})
+    void clusterActionPermitsAFollowerToListOffsets(
+            AclOperation onCluster, int replicaId, boolean isAllowed) {
+        var request = new ListOffsetsRequest().replicaId(replicaId);
+        request.topics().add(new ListOffsetsRequest.ListOffsetsTopic().name("orders"));
+
+        checked(
+                Set.of(onCluster),
+                ListenerRole.BROKER,
+                Apis.LIST_OFFSETS,
+                Apis.LIST_OFFSETS.highestVersion(),
+                request);
+
+        assertThat(request.topics()).hasSize(isAllowed ? 1 : 0);
     }
 
     private static @Nullable CreateTopicsResponse restoreError(AclOperation... onCluster) {
