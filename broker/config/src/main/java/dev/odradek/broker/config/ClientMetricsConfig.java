@@ -1,5 +1,6 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.base.text.BoundedRegexMatcher;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.ClientMetricsSettings;
 import java.util.HashMap;
@@ -66,12 +67,12 @@ public record ClientMetricsConfig(
     public record Condition(String attribute, Pattern pattern) {
         /// @return null if `pair` is not a valid condition
         public static @Nullable Condition of(String pair) {
-            String[] parts = pair.split("=", -1);
+            String[] parts = pair.split("=", 2);
             if (parts.length != 2 || !ATTRIBUTES.contains(parts[0].trim())) {
                 return null;
             }
             try {
-                return new Condition(parts[0].trim(), Pattern.compile(parts[1].trim()));
+                return new Condition(parts[0].trim(), BoundedRegexMatcher.compile(parts[1].trim()));
             } catch (PatternSyntaxException _) {
                 return null;
             }

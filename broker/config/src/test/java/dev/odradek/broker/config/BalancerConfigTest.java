@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.admin.ChangeOutcome;
 import dev.odradek.broker.config.admin.ClusterConfigRules;
-import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.config.admin.ConfigChanges;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
+import dev.odradek.controller.config.ConfigChange;
 import dev.odradek.metadata.BalancerMode;
 import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ConfigResource;
@@ -41,7 +41,7 @@ class BalancerConfigTest {
                 Arguments.of(PREFIX + "drain", "-1", "containing broker IDs"),
                 Arguments.of(PREFIX + "exclude", "orders(", "RE2 syntax"),
                 Arguments.of(PREFIX + "exclude", "(a)\\1", "RE2 syntax"),
-                Arguments.of(PREFIX + "exclude", "((a{1000}){1000}){1000}", "nested repetitions"),
+                Arguments.of(PREFIX + "exclude", "((a{1000}){1000}){1000}", "moderate size"),
                 Arguments.of(PREFIX + "dead.ms", "-1", "at least 0"),
                 Arguments.of(PREFIX + "disk.percent", "101", "from 1 to 100"),
                 Arguments.of(PREFIX + "bytes.per.second", "0", "at least 1"),

@@ -8,18 +8,22 @@ import dev.odradek.broker.config.StartTest;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.admin.ChangeOutcome.Accepted;
 import dev.odradek.broker.config.admin.ChangeOutcome.Rejected;
-import dev.odradek.broker.config.admin.ConfigChange.Operation;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.TopicSettings;
+import dev.odradek.controller.config.ConfigChange;
+import dev.odradek.controller.config.ConfigChange.Operation;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigChangesTest {
     private final BrokerConfig broker = BrokerConfig.of(StartTest.minimal());
@@ -101,13 +105,7 @@ class ConfigChangesTest {
     }
 
     @Test
-    void rejectsMalformedChanges() {
-        var twice = new ConfigChange("retention.ms", Operation.SET, "5");
-        assertRejected(topic(Map.of(), twice, twice), 42, "Error due to duplicate config keys");
-        assertRejected(
-                topic(Map.of(), new ConfigChange("retention.ms", Operation.SET, null)),
-                42,
-                "Null value not supported for : retention.ms");
+    void rejectsNameOfAnotherBroker() {
         assertRejected(
                 changes.incremental(Scope.BROKER, "2", Map.of(), List.of()),
                 42,
@@ -116,6 +114,27 @@ class ConfigChangesTest {
                 changes.incremental(Scope.BROKER, "x", Map.of(), List.of()),
                 42,
                 "Node id must be an integer, but it is: x");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "log.retention.ms, 0",
+        "log.roll.ms, 0",
+        "log.roll.jitter.ms, -1",
+        "max.connections.per.ip.overrides, h"
+    })
+    void controllerRejectsValueThatEveryBrokerWouldReject(String name, String value) {
+        assertThat(ConfigChanges.validateForAnyBroker(Map.of(name, value), Map.of(), false))
+                .isNotNull()
+                .isEqualTo(broker("", name, value));
+    }
+
+    @Test
+    void cordonsRelativeLogDirectoryByItsAbsolutePath() {
+        var node = new ConfigChanges(StartTest.with("log.dirs", "data/a,data/b"));
+        var cordon = Map.of("cordoned.log.dirs", Path.of("data/b").toAbsolutePath().toString());
+
+        assertThat(node.replace(Scope.BROKER, "1", Map.of(), cordon)).isInstanceOf(Accepted.class);
     }
 
     @Test
