@@ -5,13 +5,11 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.EnumDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.SchemaCompiler.Source;
-import dev.odradek.broker.format.SchemaFormat;
+import dev.odradek.broker.format.Steps;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.HashMap;
@@ -36,13 +34,14 @@ record ProtoFiles(FileDescriptor main, Map<String, FileDescriptor> references) {
     /// @throws DecodingException if a file is invalid
     static ProtoFiles link(List<Source> sources, boolean allowsUnknownTypes) {
         var files = new HashMap<String, FileDescriptor>();
+        var steps = new Steps();
         for (Source reference : sources.subList(0, sources.size() - 1)) {
             // Options must extend the library's own descriptors.
             if (!reference.name().equals(ProtoImports.DESCRIPTORS)) {
-                files.put(reference.name(), link(reference, files, allowsUnknownTypes));
+                files.put(reference.name(), link(reference, files, allowsUnknownTypes, steps));
             }
         }
-        return new ProtoFiles(link(sources.getLast(), files, allowsUnknownTypes), files);
+        return new ProtoFiles(link(sources.getLast(), files, allowsUnknownTypes, steps), files);
     }
 
     static boolean isSerialized(Source source) {
@@ -50,14 +49,17 @@ record ProtoFiles(FileDescriptor main, Map<String, FileDescriptor> references) {
     }
 
     private static FileDescriptor link(
-            Source source, Map<String, FileDescriptor> files, boolean allowsUnknownTypes) {
+            Source source,
+            Map<String, FileDescriptor> files,
+            boolean allowsUnknownTypes,
+            Steps steps) {
         try {
             FileDescriptorProto parsed =
                     isSerialized(source)
                             ? FileDescriptorProto.parseFrom(
                                     Base64.getDecoder().decode(source.text()))
                             : ProtoText.parse(source.name(), source.text());
-            checkLimits(parsed, parsed.getPackage().length(), 0);
+            ProtoLimits.check(parsed, files.size(), steps);
             if (allowsUnknownTypes) {
                 parsed = onlyTypes(parsed);
             }
@@ -91,31 +93,6 @@ record ProtoFiles(FileDescriptor main, Map<String, FileDescriptor> references) {
                 .getFieldBuilderList()
                 .forEach(field -> field.clearDefaultValue().clearOptions());
         message.getNestedTypeBuilderList().forEach(ProtoFiles::keepOnlyTypes);
-    }
-
-    /// Linking builds the full name of every member.
-    private static void checkLimits(Message part, int nameChars, int depth) {
-        if (nameChars > 2 * SchemaFormat.NAME_CHARS_MAX || depth > SchemaFormat.DEPTH_MAX + 1) {
-            throw new DecodingException("it is nested too deeply, or has a name that is too long");
-        }
-        part.getAllFields()
-                .forEach((field, value) -> {
-                    FieldDescriptor name =
-                            field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                                    ? field.getMessageType().findFieldByName("name")
-                                    : null;
-                    if (name != null && value instanceof List<?> members) {
-                        members.stream()
-                                .map(Message.class::cast)
-                                .forEach(each ->
-                                        checkLimits(
-                                                each,
-                                                nameChars
-                                                        + 1
-                                                        + each.getField(name).toString().length(),
-                                                depth + 1));
-                    }
-                });
     }
 
     /// Returns the messages that an `Any` may contain, by full name.

@@ -2,6 +2,7 @@ package dev.odradek.broker.schema;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.UninterpretedOption;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class ProtoOptions {
     private static final String UNINTERPRETED = "uninterpreted_option";
     private static final int SCOPE_CHARS_PER_STEP = 64;
+    private static final int MERGED_CHARS_PER_STEP = 256;
+    private static final int FIELDS_PER_STEP = 32;
     private static final Pattern NAME_PART = Pattern.compile("\\([^)]*\\)|[^.]+");
 
     /// Matches a string, or the name of an extension within a value.
@@ -41,6 +45,9 @@ final class ProtoOptions {
 
     private final ExtensionRegistry extensions = ExtensionRegistry.newInstance();
     private final Steps steps = new Steps();
+
+    /// The most fields of any message that an option can contain.
+    private final int fieldsMax;
 
     /// Uses the custom options that a file can name.
     static ProtoOptions visibleIn(FileDescriptor file) {
@@ -71,14 +78,30 @@ final class ProtoOptions {
     }
 
     private ProtoOptions(Stream<FieldDescriptor> definitions) {
+        var types = new ArrayList<Descriptor>();
         definitions.forEach(extension -> {
             if (extension.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                types.add(extension.getMessageType());
                 extensions.add(
                         extension, DynamicMessage.getDefaultInstance(extension.getMessageType()));
             } else {
                 extensions.add(extension);
             }
         });
+        this.fieldsMax = fieldsMax(types);
+    }
+
+    private static int fieldsMax(List<Descriptor> roots) {
+        var seen = new HashSet<Descriptor>();
+        for (var pending = new ArrayDeque<>(roots); !pending.isEmpty(); ) {
+            Descriptor type = pending.remove();
+            if (seen.add(type)) {
+                type.getFields().stream()
+                        .filter(each -> each.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+                        .forEach(each -> pending.add(each.getMessageType()));
+            }
+        }
+        return seen.stream().mapToInt(Descriptor::getFieldCount).max().orElse(0);
     }
 
     /// Adds options to a builder such as that of `FieldOptions`. An uninterpreted option has its
@@ -167,6 +190,7 @@ final class ProtoOptions {
 
     private static boolean merge(
             String text, ExtensionRegistry extensions, Message.Builder target) {
+        ProtoTokens.checkWords(text);
         try {
             Message.Builder parsed = target.getDefaultInstanceForType().newBuilderForType();
             TextFormat.merge(text, extensions, parsed);
@@ -194,8 +218,13 @@ final class ProtoOptions {
         } catch (InvalidProtocolBufferException e) {
             throw new DecodingException("it has an invalid option: " + e.getMessage());
         }
+        long mergedChars = 0;
         for (Object each : written) {
-            if (!interpret((UninterpretedOption) each, scope, options) && keepsUnknown) {
+            var option = (UninterpretedOption) each;
+            // Merging an option copies the earlier ones.
+            steps.take(mergedChars / MERGED_CHARS_PER_STEP);
+            mergedChars += option.getSerializedSize();
+            if (!interpret(option, scope, options) && keepsUnknown) {
                 options.addRepeatedField(field, each);
             }
         }
@@ -220,13 +249,15 @@ final class ProtoOptions {
                                                 + "]"
                                         : each)
                         .toList();
-        return merge(
+        String text =
                 String.join(" { ", path)
                         + ": "
                         + qualified(option.getAggregateValue(), scope)
-                        + " }".repeat(path.size() - 1),
-                extensions,
-                options);
+                        + " }".repeat(path.size() - 1);
+        // Building a message visits all fields of its type.
+        long messages = text.chars().filter(each -> each == '{' || each == '<').count();
+        steps.take(messages * fieldsMax / FIELDS_PER_STEP);
+        return merge(text, extensions, options);
     }
 
     /// Gives the extensions within a value their full names, which the text format requires.

@@ -21,7 +21,6 @@ import com.squareup.wire.schema.internal.parser.OneOfElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
-import com.squareup.wire.schema.internal.parser.SyntaxReader;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import java.util.List;
 import java.util.Locale;
@@ -47,13 +46,6 @@ final class ProtoText {
                     .filter(type -> !type.name().matches("TYPE_(GROUP|MESSAGE|ENUM)"))
                     .collect(Collectors.toUnmodifiableMap(ProtoText::nameOf, type -> type));
 
-    /// Matches a string, a comment, or the sign in `1e+30`, which `protoc` writes and Wire rejects.
-    private static final Pattern EXPONENT_SIGN =
-            Pattern.compile(
-                    "(\"(?:[^\"\\\\]|\\\\.)*+\"?|'(?:[^'\\\\]|\\\\.)*+'?|//[^\n]*|/\\*.*?(?:\\*/|\\z))"
-                            + "|(?<=[0-9.][eE])\\+(?=[0-9])",
-                    Pattern.DOTALL);
-
     private final boolean isProto3;
 
     private ProtoText(boolean isProto3) {
@@ -62,16 +54,13 @@ final class ProtoText {
 
     static FileDescriptorProto parse(String name, String text) {
         ProtoFileElement parsed =
-                ProtoParser.Companion.parse(
-                        Location.get(name), EXPONENT_SIGN.matcher(text).replaceAll("$1"));
+                ProtoParser.Companion.parse(Location.get(name), ProtoTokens.forParser(text));
         return new ProtoText(parsed.getSyntax() == Syntax.PROTO_3).file(parsed);
     }
 
     /// Whether valid text has nothing but whitespace and comments.
     static boolean isEmpty(String text) {
-        var reader = new SyntaxReader(text.toCharArray(), Location.get(""));
-        var _ = reader.readDocumentation();
-        return reader.exhausted();
+        return ProtoTokens.forParser(text).isBlank();
     }
 
     static String nameOf(FieldDescriptorProto.Type type) {
