@@ -43,7 +43,7 @@ public record AnySchema(String canonical) implements ParsedSchema {
     }
 
     @Override
-    public void validate(byte[] data, int start) {
+    public void validate(byte[] data, int start, Steps steps) {
         if (canonical.equals(UNSATISFIABLE)) {
             throw new DecodingException("The schema allows no value");
         }

@@ -64,8 +64,14 @@ public interface ParsedSchema {
     }
 
     /// @param start the index after the schema ID. The payload extends to the end of `data`
+    /// @param steps from the [PayloadBudget] of the batch
     /// @throws DecodingException if the payload does not match the schema
-    void validate(byte[] data, int start);
+    void validate(byte[] data, int start, Steps steps);
+
+    /// Validates a payload that is alone in its batch.
+    default void validate(byte[] data, int start) {
+        validate(data, start, PayloadBudget.forOne(data.length));
+    }
 
     PayloadReader reader();
 

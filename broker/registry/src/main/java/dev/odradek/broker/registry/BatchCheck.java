@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.ParsedSchema;
+import dev.odradek.broker.format.PayloadBudget;
 import dev.odradek.broker.format.SchemaTag;
+import dev.odradek.broker.registry.rules.BatchSchemas;
 import dev.odradek.broker.registry.rules.SchemaParser;
 import dev.odradek.broker.registry.rules.Scopes;
 import dev.odradek.broker.registry.state.IdentifiedSchema;
@@ -33,7 +35,8 @@ final class BatchCheck {
     private final Policy policy;
     private final RegistryState state;
     private final Versions versions;
-    private final @Nullable SchemaParser parser;
+    private final @Nullable BatchSchemas schemas;
+    private final PayloadBudget budget = new PayloadBudget();
     private final Part key = new Part("key", SchemaTag.KEY_HEADER);
     private final Part value = new Part("value", SchemaTag.VALUE_HEADER);
 
@@ -43,7 +46,7 @@ final class BatchCheck {
         this.policy = policy;
         this.state = state;
         this.versions = state.versions();
-        this.parser = parser;
+        this.schemas = parser == null ? null : new BatchSchemas(parser, versions);
     }
 
     /// Returns the first defect, or null.
@@ -142,8 +145,11 @@ final class BatchCheck {
                                         ByteBufUtil.getBytes(bytes, headerAt, headerSizeBytes),
                                         ByteBufUtil.getBytes(bytes, at, sizeBytes))
                                 : bytes.slice(at, sizeBytes);
+                budget.add(sizeBytes);
                 try {
-                    parse(schema).validate(ByteBufUtil.getBytes(tagged), tag.sizeBytes());
+                    parse(schema)
+                            .validate(
+                                    ByteBufUtil.getBytes(tagged), tag.sizeBytes(), budget.steps());
                 } catch (DecodingException e) {
                     return defect(index, "does not match %s: %s".formatted(tag, e.reason()), false);
                 }
@@ -214,7 +220,7 @@ final class BatchCheck {
 
         private boolean definesRecord(IdentifiedSchema schema, String recordName) {
             try {
-                return parser != null && parse(schema).definesRecord(recordName);
+                return schemas != null && parse(schema).definesRecord(recordName);
             } catch (DecodingException _) {
                 return false;
             }
@@ -222,6 +228,6 @@ final class BatchCheck {
     }
 
     private ParsedSchema parse(IdentifiedSchema schema) {
-        return requireNonNull(parser).parse(versions, schema.id().context(), schema.schema());
+        return requireNonNull(schemas).get(schema, budget.steps());
     }
 }

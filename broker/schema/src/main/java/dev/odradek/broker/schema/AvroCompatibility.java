@@ -34,6 +34,10 @@ final class AvroCompatibility {
 
     private final Steps steps;
     private final Map<Schema, Set<Schema>> seen = new IdentityHashMap<>();
+
+    /// Avro builds the set for each call.
+    private final Map<Schema, Set<String>> aliases = new IdentityHashMap<>();
+
     private final ArrayDeque<Pair> pending = new ArrayDeque<>();
     private final List<String> problems = new ArrayList<>();
 
@@ -79,6 +83,7 @@ final class AvroCompatibility {
             case MAP -> add(reader.getValueType(), writer.getValueType(), location);
             case ENUM -> {
                 steps.take(writer.getEnumSymbols().size());
+                writer.getEnumSymbols().forEach(steps::takeForText);
                 writer.getEnumSymbols().stream()
                         .filter(symbol ->
                                 reader.getEnumDefault() == null && !reader.hasEnumSymbol(symbol))
@@ -114,16 +119,18 @@ final class AvroCompatibility {
         return branches.stream().filter(each -> matches(each, writer)).findFirst().orElse(null);
     }
 
-    private static boolean matches(Schema reader, Schema writer) {
+    private boolean matches(Schema reader, Schema writer) {
         if (reader.getType() != writer.getType()) {
             return PROMOTIONS.getOrDefault(writer.getType(), Set.of()).contains(reader.getType());
         }
         return reader.getName().equals(writer.getName())
-                || reader.getAliases().contains(writer.getFullName());
+                || aliases.computeIfAbsent(reader, Schema::getAliases)
+                        .contains(writer.getFullName());
     }
 
     private void compare(Schema reader, Schema.Field field, Schema writer) {
         steps.take(1L + field.aliases().size());
+        field.aliases().forEach(steps::takeForText);
         String location = "field '" + field.name() + "' of " + reader.getFullName();
         List<Schema.Field> written =
                 Stream.concat(Stream.of(field.name()), field.aliases().stream())

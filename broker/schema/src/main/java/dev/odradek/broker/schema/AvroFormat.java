@@ -15,7 +15,6 @@ import dev.odradek.broker.schema.json.JsonTrees;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
@@ -40,49 +39,17 @@ public final class AvroFormat implements SchemaFormat {
 
     private static final Set<String> NESTING = Set.of("type", "fields", "items", "values");
 
-    /// Avro builds the full name of each.
-    private static final int ALIASES_MAX = 10_000;
-
     @Override
     @SuppressWarnings("deprecation") // Nothing else prints references as names.
     public ParsedSchema parse(List<Source> sources) {
-        List<Source> references = sources.subList(0, sources.size() - 1);
+        AvroReferences.Linked linked = AvroReferences.parse(sources);
         try {
-            references.forEach(each -> withinLimits(each.text()));
-            Schema.Parser parser = AvroReferences.parserWith(references);
-            List<Schema> referenced = List.copyOf(parser.getTypes().values());
-            Schema schema = parser.parse(withinLimits(sources.getLast().text()));
-            String canonical = schema.toString(referenced, false);
+            String canonical = linked.schema().toString(linked.referenced(), false);
             // Printing inlines forward references, which can nest the schema further.
-            return new Parsed(schema, canonical, normalize(canonical), !references.isEmpty());
+            return new Parsed(linked.schema(), canonical, normalize(canonical), sources.size() > 1);
         } catch (RuntimeException e) {
-            // Avro reports invalid schemas with many kinds of exceptions.
-            String reason = String.valueOf(e.getMessage());
-            // If the whole schema is an undefined name, Avro reports its own placeholder instead.
-            throw new DecodingException(
-                    reason.contains("compiler.UnresolvedSchema")
-                            ? "Undefined schema: " + sources.getLast().text()
-                            : reason);
+            throw new DecodingException(String.valueOf(e.getMessage()));
         }
-    }
-
-    private static String withinLimits(String text) {
-        var aliases = new AtomicInteger();
-        JsonTrees.forEach(
-                JsonTrees.parse(text, true),
-                node -> {
-                    if (aliases.addAndGet(node.path("aliases").size()) > ALIASES_MAX) {
-                        throw new DecodingException("it has more than " + ALIASES_MAX + " aliases");
-                    }
-                    if (node.has("type")
-                            && node.path("name").asText().length()
-                                            + node.path("namespace").asText().length()
-                                    > NAME_CHARS_MAX) {
-                        throw new DecodingException(
-                                "it has a name of more than " + NAME_CHARS_MAX + " characters");
-                    }
-                });
-        return text;
     }
 
     private static String normalize(String text) {
@@ -147,8 +114,8 @@ public final class AvroFormat implements SchemaFormat {
         }
 
         @Override
-        public void validate(byte[] data, int start) {
-            AvroValidator.validate(schema, data, start);
+        public void validate(byte[] data, int start, Steps steps) {
+            AvroValidator.validate(schema, data, start, steps);
         }
 
         @Override

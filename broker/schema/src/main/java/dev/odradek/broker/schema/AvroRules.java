@@ -108,7 +108,10 @@ final class AvroRules {
             case LONG -> value.isIntegralNumber() && value.canConvertToLong();
             case FLOAT, DOUBLE -> value.isNumber();
             case STRING, BYTES, FIXED -> value.isTextual();
-            case ENUM -> value.isTextual() && schema.hasEnumSymbol(value.textValue());
+            case ENUM -> {
+                steps.takeForText(value.asText());
+                yield value.isTextual() && schema.hasEnumSymbol(value.textValue());
+            }
             case UNION ->
                     schema.getTypes().stream().anyMatch(branch -> matches(branch, value, depth));
             case ARRAY ->

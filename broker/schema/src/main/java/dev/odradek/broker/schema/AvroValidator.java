@@ -12,28 +12,26 @@ import org.apache.avro.io.DecoderFactory;
 
 /// Checks that bytes are exactly one value in Avro's binary encoding, without keeping the value.
 final class AvroValidator {
-    /// Nulls and empty records take no bytes, so the size alone does not bound the work.
-    private static final int STEPS_PER_BYTE = 64;
-
     private static final int DEPTH_MAX = 10 * SchemaFormat.DEPTH_MAX;
 
     private final ByteArrayInputStream bytes;
     private final BinaryDecoder in;
     private final Steps steps;
 
-    private AvroValidator(byte[] data, int start) {
+    private AvroValidator(byte[] data, int start, Steps steps) {
         this.bytes = new ByteArrayInputStream(data, start, data.length - start);
         this.in = DecoderFactory.get().directBinaryDecoder(bytes, null);
-        this.steps = new Steps(DEPTH_MAX + (long) STEPS_PER_BYTE * data.length);
+        this.steps = steps;
     }
 
+    /// @param steps limits the nulls and empty records, which take no bytes
     /// @throws DecodingException if they are not
-    static void validate(Schema schema, byte[] data, int start) {
+    static void validate(Schema schema, byte[] data, int start, Steps steps) {
         if (schema.getType() == Schema.Type.BYTES) {
             // Confluent's serializers write top-level bytes without a length.
             return;
         }
-        var validator = new AvroValidator(data, start);
+        var validator = new AvroValidator(data, start, steps);
         try {
             validator.skip(schema, 0);
         } catch (EOFException _) {

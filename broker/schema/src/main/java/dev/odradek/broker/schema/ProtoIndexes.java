@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.Steps;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -22,10 +23,13 @@ final class ProtoIndexes {
     /// Each candidate can cost a pass over the record.
     private static final int CANDIDATES_MAX = 8;
 
+    private static final int MEMBERS_PER_STEP = 8;
+
     private ProtoIndexes() {}
 
     /// @param in reads `data` from `start`, and is left after the indexes
-    static Descriptor read(FileDescriptor schema, CodedInputStream in, byte[] data, int start)
+    static Descriptor read(
+            FileDescriptor schema, CodedInputStream in, byte[] data, int start, Steps steps)
             throws IOException {
         int count = in.readSInt32();
         if (count < 0) {
@@ -40,7 +44,7 @@ final class ProtoIndexes {
             int index = in.readSInt32();
             types =
                     types.stream()
-                            .flatMap(each -> candidates(each, index))
+                            .flatMap(each -> candidates(each, index, steps))
                             .limit(CANDIDATES_MAX)
                             .toList();
             if (types.isEmpty()) {
@@ -52,13 +56,14 @@ final class ProtoIndexes {
         }
         int body = start + in.getTotalBytesRead();
         return types.stream()
-                .filter(each -> ProtobufValidator.fits(each, data, body))
+                .filter(each -> ProtobufValidator.fits(each, data, body, steps))
                 .findFirst()
                 .orElse(types.getFirst());
     }
 
-    private static Stream<Descriptor> candidates(Descriptor parent, int index) {
+    private static Stream<Descriptor> candidates(Descriptor parent, int index, Steps steps) {
         List<Descriptor> nested = parent.getNestedTypes();
+        steps.take(1L + (parent.getFieldCount() + nested.size()) / MEMBERS_PER_STEP);
         Set<Descriptor> groups =
                 parent.getFields().stream()
                         .filter(each -> each.getType() == FieldDescriptor.Type.GROUP)

@@ -125,8 +125,8 @@ public final class ProtobufFormat implements SchemaFormat {
         }
 
         @Override
-        public void validate(byte[] data, int start) {
-            ProtobufValidator.validate(file, data, start);
+        public void validate(byte[] data, int start, Steps steps) {
+            ProtobufValidator.validate(file, data, start, steps);
         }
 
         @Override

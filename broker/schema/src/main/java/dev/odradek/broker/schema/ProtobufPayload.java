@@ -10,6 +10,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import dev.odradek.broker.format.BoundedJson;
 import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.PayloadBudget;
 import dev.odradek.broker.format.PayloadReader;
 import dev.odradek.broker.schema.ProtoFields.Value;
 import java.io.IOException;
@@ -45,7 +46,8 @@ final class ProtobufPayload {
         ByteString payload = UnsafeByteOperations.unsafeWrap(data, start, data.length - start);
         try {
             CodedInputStream in = payload.newCodedInput();
-            Descriptor type = ProtoIndexes.read(schema, in, data, start);
+            Descriptor type =
+                    ProtoIndexes.read(schema, in, data, start, PayloadBudget.forOne(data.length));
             ByteString message = payload.substring(in.getTotalBytesRead());
             message(type, List.of(new Value(WireFormat.WIRETYPE_LENGTH_DELIMITED, 0, message)));
         } catch (IOException _) {

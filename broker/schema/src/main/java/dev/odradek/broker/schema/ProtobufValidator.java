@@ -8,6 +8,7 @@ import com.google.protobuf.WireFormat;
 import dev.odradek.broker.format.BoundedJson;
 import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.SchemaFormat;
+import dev.odradek.broker.format.Steps;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.HashMap;
@@ -19,21 +20,26 @@ import java.util.Set;
 /// Checks that bytes are a message of a schema, without keeping it. Unlike Protobuf's parsers, it
 /// rejects a declared field with another wire type, which they would skip as unknown.
 final class ProtobufValidator {
+    private static final int FIELDS_PER_STEP = 16;
+
     private final CodedInputStream in;
+    private final Steps steps;
     private final Map<Descriptor, List<FieldDescriptor>> required = new HashMap<>();
 
     private boolean hasUnknownField;
 
-    private ProtobufValidator(CodedInputStream in) {
+    private ProtobufValidator(CodedInputStream in, Steps steps) {
         this.in = in;
+        this.steps = steps;
     }
 
     /// @param start the index of the message indexes
     /// @throws DecodingException if they are not
-    static void validate(FileDescriptor schema, byte[] data, int start) {
+    static void validate(FileDescriptor schema, byte[] data, int start, Steps steps) {
         CodedInputStream in = CodedInputStream.newInstance(data, start, data.length - start);
         try {
-            new ProtobufValidator(in).skipMessage(ProtoIndexes.read(schema, in, data, start), 0, 0);
+            new ProtobufValidator(in, steps)
+                    .skipMessage(ProtoIndexes.read(schema, in, data, start, steps), 0, 0);
         } catch (IOException _) {
             throw new DecodingException("it is truncated, or not valid Protobuf");
         }
@@ -41,10 +47,10 @@ final class ProtobufValidator {
 
     /// Whether the bytes from `start` are a valid message that has only declared fields at its top
     /// level.
-    static boolean fits(Descriptor type, byte[] data, int start) {
+    static boolean fits(Descriptor type, byte[] data, int start, Steps steps) {
         var validator =
                 new ProtobufValidator(
-                        CodedInputStream.newInstance(data, start, data.length - start));
+                        CodedInputStream.newInstance(data, start, data.length - start), steps);
         try {
             validator.skipMessage(type, 0, 0);
             return !validator.hasUnknownField;
@@ -59,13 +65,8 @@ final class ProtobufValidator {
             throw BoundedJson.tooDeep();
         }
         Set<FieldDescriptor> missing =
-                new LinkedHashSet<>(
-                        required.computeIfAbsent(
-                                type,
-                                _ ->
-                                        type.getFields().stream()
-                                                .filter(FieldDescriptor::isRequired)
-                                                .toList()));
+                new LinkedHashSet<>(required.computeIfAbsent(type, this::requiredFields));
+        steps.take(1L + missing.size());
         for (int tag = in.readTag(); tag != endTag; tag = in.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             if (field != null) {
@@ -81,6 +82,11 @@ final class ProtobufValidator {
             throw new DecodingException(
                     "it lacks the required field " + missing.iterator().next().getFullName());
         }
+    }
+
+    private List<FieldDescriptor> requiredFields(Descriptor type) {
+        steps.take(type.getFieldCount() / FIELDS_PER_STEP);
+        return type.getFields().stream().filter(FieldDescriptor::isRequired).toList();
     }
 
     private void skipField(FieldDescriptor field, int tag, int depth) throws IOException {

@@ -226,4 +226,13 @@ class AvroFormatTest {
                     }
                 });
     }
+
+    @Test
+    void schemaMayRepeatARecursiveTypeOfItsReference() {
+        String node =
+                "{'type':'record','name':'Node','fields':[{'name':'next','type':['null','Node']}]}";
+
+        assertThat(AVRO.parse("['null'," + node + "]", "node", node).canonical())
+                .isEqualTo("[\"null\",\"Node\"]");
+    }
 }

@@ -200,7 +200,7 @@ class JsonSchemaFormatTest {
                                 + levels
                                 + ",'d40':{'type':'null'}}}");
 
-        assertThatThrownBy(() -> schema.validate("1".getBytes(UTF_8), 0))
+        assertThatThrownBy(() -> schema.validate("1".getBytes(UTF_8), 0, new Steps(10_000)))
                 .hasMessageContaining("steps");
     }
 
@@ -416,7 +416,19 @@ class JsonSchemaFormatTest {
 
         assertThat(accepts(unique, "{'a':1,'b':1}")).isTrue();
         assertThat(accepts(unique, "[1,1]")).isFalse();
+        assertThat(accepts(unique, "[1,'1',[1],'[1]',true,'true']")).isTrue();
+        assertThat(accepts(unique, "[{'a':1.5,'b':2},{'b':2,'a':1.50}]")).isFalse();
         assertThat(accepts(JSON.parse("{'not':{'uniqueItems':true}}"), "{'a':1,'b':1}")).isFalse();
+    }
+
+    @Test
+    void enumComparesNumbersAndObjectsByValue() {
+        ParsedSchema listed = JSON.parse("{'enum':[1,'2',{'a':1.5,'b':[null]}]}");
+
+        assertThat(List.of("1.0", "'2'", "{'b':[null],'a':1.50}"))
+                .allMatch(each -> accepts(listed, each));
+        assertThat(List.of("'1'", "2", "{'a':1.5,'b':null}"))
+                .noneMatch(each -> accepts(listed, each));
     }
 
     @Test

@@ -138,8 +138,7 @@ class SchemaWeightTest {
                     case JSON -> new JsonSchemaFormat().parse(sources);
                 };
         try {
-            // The steps that a validation may take depend on the size of the payload.
-            parsed.validate(("{}" + " ".repeat(10_000)).getBytes(UTF_8), 0);
+            parsed.validate("{}".getBytes(UTF_8), 0);
         } catch (DecodingException _) {
             // The validator has been built anyway.
         }

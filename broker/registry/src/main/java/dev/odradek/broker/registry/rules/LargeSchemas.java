@@ -161,8 +161,8 @@ final class LargeSchemas {
         }
 
         @Override
-        public void validate(byte[] data, int start) {
-            run(found -> found.schema.validate(data, start));
+        public void validate(byte[] data, int start, Steps steps) {
+            run(found -> found.schema.validate(data, start, steps));
         }
 
         @Override

@@ -76,7 +76,7 @@ public final class SchemaParser {
     }
 
     /// @param weightBytes the [SchemaWeight]
-    private record Parsed(ParsedSchema schema, long weightBytes) {}
+    record Parsed(ParsedSchema schema, long weightBytes) {}
 
     /// The fingerprints of a schema's canonical, normalized and inlined text, and of its message
     /// indexes.
@@ -108,8 +108,8 @@ public final class SchemaParser {
     public SchemaParser(Function<SchemaType, SchemaFormat> formats, long heapBytes) {
         this.formats = formats;
         this.heapBytes = heapBytes;
-        this.parsed = new BoundedCache<>(heapBytes / PARSED_SHARE);
-        this.large = new LargeSchemas(SchemaWeight.bytesMax(heapBytes));
+        this.parsed = new BoundedCache<>(cacheBytes(false));
+        this.large = new LargeSchemas(cacheBytes(true));
         this.forms = new BoundedCache<>(heapBytes / FORMS_SHARE);
         this.jsonHashes = new BoundedCache<>(heapBytes / HASHES_SHARE);
     }
@@ -120,7 +120,7 @@ public final class SchemaParser {
     /// @throws RegistryException if it is invalid or too large
     ParsedSchema parseRequested(Versions versions, String context, Schema schema) {
         try {
-            return parse(Input.of(versions, context, schema), true);
+            return parse(Input.of(versions, context, schema), true).schema();
         } catch (DecodingException e) {
             throw Code.INVALID_SCHEMA.because("Invalid schema: %s", e.reason());
         }
@@ -129,7 +129,20 @@ public final class SchemaParser {
     /// @param context that of the schema
     /// @throws DecodingException if the schema is invalid, or a reference does not exist
     public ParsedSchema parse(Versions versions, String context, Schema schema) {
+        return weighed(versions, context, schema).schema();
+    }
+
+    Parsed weighed(Versions versions, String context, Schema schema) {
         return parse(Input.of(versions, context, schema), false);
+    }
+
+    boolean isLarge(long weightBytes) {
+        return weightBytes > heapBytes / LARGE_SHARE;
+    }
+
+    /// Returns the total weight of the large schemas, or of the others, that stay parsed.
+    long cacheBytes(boolean ofLarge) {
+        return ofLarge ? SchemaWeight.bytesMax(heapBytes) : heapBytes / PARSED_SHARE;
     }
 
     /// Like [#parse(Versions, String, Schema)], with the error for a client.
@@ -162,7 +175,7 @@ public final class SchemaParser {
 
     private Optional<Forms> formsOf(Input input) {
         try {
-            return Optional.of(Forms.of(parse(input, false)));
+            return Optional.of(Forms.of(parse(input, false).schema()));
         } catch (DecodingException _) {
             return Optional.empty();
         }
@@ -180,7 +193,7 @@ public final class SchemaParser {
         return hash == json.hash() && json.equals(PlainJson.of(text));
     }
 
-    private ParsedSchema parse(Input input, boolean isLimited) {
+    private Parsed parse(Input input, boolean isLimited) {
         Parsed known = parsed.get(input);
         long weightBytes =
                 known != null
@@ -190,13 +203,13 @@ public final class SchemaParser {
             SchemaWeight.requireWithinLimit(weightBytes, heapBytes);
         }
         if (known != null) {
-            return known.schema();
+            return known;
         }
-        boolean isLarge = weightBytes > heapBytes / LARGE_SHARE;
+        boolean isLarge = isLarge(weightBytes);
         ParsedSchema schema = isLarge ? large.parse(() -> read(input), weightBytes) : read(input);
-        parsed.put(
-                input, new Parsed(schema, weightBytes), isLarge ? input.textBytes() : weightBytes);
-        return schema;
+        var result = new Parsed(schema, weightBytes);
+        parsed.put(input, result, isLarge ? input.textBytes() : weightBytes);
+        return result;
     }
 
     private ParsedSchema read(Input input) {

@@ -16,6 +16,7 @@ final class Disjointness {
     private static final int PROPERTY_LEVELS = 2;
 
     private static final int UNION_LEVELS = 3;
+    private static final int VALUES_PER_STEP = 4;
 
     private record Unions(Union reader, Union writer) {}
 
@@ -80,20 +81,21 @@ final class Disjointness {
         return found;
     }
 
+    private boolean areDisjoint(List<JsonNode> one, List<JsonNode> other) {
+        steps.take((JsonCost.of(one) + JsonCost.of(other)) / VALUES_PER_STEP);
+        return Collections.disjoint(JsonTrees.identities(one), JsonTrees.identities(other));
+    }
+
     private boolean areDisjoint(ValueSet one, ValueSet other, int propertyLevels, int unionLevels) {
         List<Kind> shared = one.kinds().stream().filter(other.kinds()::contains).toList();
         List<JsonNode> values = one.values();
         List<JsonNode> others = other.values();
-        if (shared.isEmpty()
-                || (values != null
-                        && others != null
-                        && Collections.disjoint(
-                                JsonTrees.identities(values), JsonTrees.identities(others)))) {
+        if (shared.isEmpty() || (values != null && others != null && areDisjoint(values, others))) {
             return true;
         }
         if (propertyLevels > 0
                 && shared.equals(List.of(Kind.OBJECT))
-                && Stream.concat(one.required().stream(), other.required().stream())
+                && Stream.concat(one.required(steps).stream(), other.required(steps).stream())
                         .anyMatch(name ->
                                 areDisjoint(
                                         one.property(name, steps),

@@ -108,6 +108,11 @@ final class Documents {
         return document == null ? null : document.toString();
     }
 
+    /// Returns the number of JSON values in all documents.
+    long valueCount() {
+        return rewritten.values().stream().mapToLong(JsonTrees::valueCount).sum();
+    }
+
     static JsonSchemaDraft draftOf(JsonNode document) {
         return requireNonNullElse(
                 JsonSchemaDraft.ofMetaSchema(document.path("$schema").asText()),
@@ -149,17 +154,22 @@ final class Documents {
     /// Resolves a URI without its fragment. One that is not valid can still be compared.
     private static URI resolve(URI base, String reference) {
         String path = reference.split("#", 2)[0];
+        // Removing `..` from a path takes quadratic time.
+        requireShorter(path, 2 * SchemaFormat.NAME_CHARS_MAX);
         URI resolved;
         try {
             resolved = path.isEmpty() ? base : base.resolve(new URI(path));
         } catch (URISyntaxException _) {
             resolved = base.resolve(URLEncoder.encode(path, UTF_8));
         }
-        if (resolved.toString().length() > SchemaFormat.NAME_CHARS_MAX) {
-            throw new DecodingException(
-                    "it has a URI of more than " + SchemaFormat.NAME_CHARS_MAX + " characters");
-        }
+        requireShorter(resolved.toString(), SchemaFormat.NAME_CHARS_MAX);
         return resolved;
+    }
+
+    private static void requireShorter(String uri, int charsMax) {
+        if (uri.length() > charsMax) {
+            throw new DecodingException("it has a URI of more than " + charsMax + " characters");
+        }
     }
 
     @SuppressWarnings("ReferenceEquality") // Equal schemas in different places are distinct.

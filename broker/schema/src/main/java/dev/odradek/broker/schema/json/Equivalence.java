@@ -69,8 +69,15 @@ final class Equivalence {
             return false;
         }
         for (String keyword : one.keywords()) {
-            steps.take(one.get(keyword).size() / VALUES_PER_STEP);
             Map<String, Subschema> children = one.named(keyword);
+            boolean hasData = children.isEmpty() || keyword.equals("dependencies");
+            steps.take(
+                    (hasData
+                                    ? Math.max(
+                                            JsonCost.of(one.get(keyword)),
+                                            JsonCost.of(other.get(keyword)))
+                                    : children.size())
+                            / VALUES_PER_STEP);
             if (!keyword.equals("$ref")
                     && (!children.keySet().equals(other.named(keyword).keySet())
                             || !haveEqualData(

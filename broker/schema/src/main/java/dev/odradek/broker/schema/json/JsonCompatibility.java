@@ -42,7 +42,18 @@ final class JsonCompatibility {
                     "$dynamicRef",
                     "$recursiveRef");
 
-    private record Pair(Subschema reader, ValueSet writer) {
+    /// @param valueId spreads the cases of an `enum` over a hash table, even if their values have
+    ///   equal hash codes
+    private record Pair(Subschema reader, ValueSet writer, int valueId) {
+        Pair(Subschema reader, ValueSet writer) {
+            this(
+                    reader,
+                    writer,
+                    writer.values() instanceof List<?> values
+                            ? System.identityHashCode(values.getFirst())
+                            : 0);
+        }
+
         long sizeBytes() {
             int values = writer.values() instanceof List<?> list ? list.size() : 0;
             return 200
@@ -90,10 +101,7 @@ final class JsonCompatibility {
 
     @Nullable Problem accepts(Subschema schema, ValueSet writer) {
         Subschema reader = schema.resolved();
-        steps.take(
-                1L
-                        + writer.all().size()
-                        + (writer.values() instanceof List<?> values ? values.size() : 0));
+        steps.take(1L + writer.all().size() + writer.valueSteps());
         if (writer.isEmpty() || reader.equals(Subschema.ANYTHING)) {
             return null;
         }
@@ -232,8 +240,8 @@ final class JsonCompatibility {
         // The last index stands for all later ones.
         int last = Math.max(reader.leadingItemCount(), writer.leadingItemCount());
         Problem problem =
-                first(
-                        IntStream.rangeClosed(0, last).boxed().toList(),
+                Problem.<Integer>first(
+                        () -> IntStream.rangeClosed(0, last).iterator(),
                         i ->
                                 Problem.within(
                                         i == last ? "(items)" : i.toString(),

@@ -61,11 +61,11 @@ public final class JsonSchema implements ParsedSchema {
     }
 
     @Override
-    public void validate(byte[] data, int start) {
+    public void validate(byte[] data, int start, Steps steps) {
         validator()
                 .validate(
                         JsonTrees.parse(new String(data, start, data.length - start, UTF_8), false),
-                        data.length);
+                        steps);
     }
 
     @Override
@@ -82,13 +82,12 @@ public final class JsonSchema implements ParsedSchema {
 
     private synchronized JsonValidator validator() {
         if (validator == null) {
-            try {
-                validator =
-                        new JsonValidator(
-                                documents.mainUri(), Documents.draftOf(tree), documents::text);
-            } catch (RuntimeException e) {
-                throw new DecodingException("the schema cannot be applied: " + e.getMessage());
-            }
+            validator =
+                    new JsonValidator(
+                            documents.mainUri(),
+                            Documents.draftOf(tree),
+                            documents::text,
+                            documents.valueCount());
         }
         return validator;
     }

@@ -124,22 +124,46 @@ public final class JsonTrees {
                 : stripped;
     }
 
-    /// Returns objects that are equal for equal values, where 1 equals 1.0.
-    static Set<Object> identities(List<JsonNode> values) {
+    /// Counts a value and all values within it.
+    static long valueCount(JsonNode tree) {
+        return 1 + tree.valueStream().mapToLong(JsonTrees::valueCount).sum();
+    }
+
+    static Set<String> identities(List<JsonNode> values) {
         return values.stream().map(JsonTrees::identity).collect(Collectors.toSet());
     }
 
-    static Object identity(JsonNode value) {
-        return switch (value.getNodeType()) {
-            case NUMBER -> value.decimalValue().stripTrailingZeros();
-            case STRING -> value.textValue();
-            case ARRAY -> value.valueStream().map(JsonTrees::identity).toList();
-            case OBJECT ->
-                    value.propertyStream()
-                            .collect(
-                                    Collectors.toMap(
-                                            Map.Entry::getKey, each -> identity(each.getValue())));
-            default -> value;
-        };
+    /// Returns a text that is equal for equal values, where 1 equals 1.0. Unlike nodes and lists,
+    /// strings with equal hash codes do not slow down a hash table.
+    static String identity(JsonNode value) {
+        var text = new StringBuilder();
+        appendIdentity(value, text);
+        return text.toString();
+    }
+
+    private static void appendIdentity(JsonNode value, StringBuilder text) {
+        switch (value.getNodeType()) {
+            case NUMBER -> text.append(value.decimalValue().stripTrailingZeros());
+            case STRING -> appendString(value.textValue(), text);
+            case ARRAY -> {
+                text.append('[');
+                value.forEach(each -> appendIdentity(each, text));
+            }
+            case OBJECT -> {
+                text.append('{');
+                value.propertyStream()
+                        .sorted(Map.Entry.comparingByKey())
+                        .forEach(each -> {
+                            appendString(each.getKey(), text);
+                            appendIdentity(each.getValue(), text);
+                        });
+            }
+            default -> text.append(value.asText());
+        }
+        text.append(';');
+    }
+
+    private static void appendString(String string, StringBuilder text) {
+        text.append(string.length()).append('"').append(string);
     }
 }

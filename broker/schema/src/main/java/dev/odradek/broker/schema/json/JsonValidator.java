@@ -1,11 +1,12 @@
 package dev.odradek.broker.schema.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.dialect.BasicDialectRegistry;
+import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.resource.SchemaLoader;
 import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.Flaw;
@@ -15,7 +16,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Validates JSON against one schema. It loads only the private documents of that schema and the
@@ -27,47 +30,46 @@ final class JsonValidator {
     private static final Map<JsonSchemaDraft, JsonValidator> META_SCHEMAS =
             new ConcurrentHashMap<>();
 
-    /// Alternatives can multiply the work for each level of a value.
-    private static final int STEPS_PER_CHAR = 100;
+    private static final List<Dialect> DIALECTS =
+            Stream.of(JsonSchemaDraft.values()).map(MeteredKeyword::dialectOf).toList();
 
-    private static final int STEPS_MIN = 10_000;
+    /// The library loads a copy of a subschema for each spelling of a `$ref` to it, and a `then`
+    /// with an ID twice. Such copies can be nested, and are never released.
+    private static final int LOADED_PARTS_PER_VALUE = 4;
 
-    /// A pattern that cannot be evaluated matches everything in the first, and nothing in the
-    /// second. Under `not` or `patternProperties`, only the second accepts valid values.
-    private final Schema assumingMatches;
+    private static final int LOADED_PARTS_MIN = 100_000;
 
-    private final Schema assumingMismatches;
-    private volatile boolean hasAssumed;
+    /// A meta-schema applies a fixed number of keywords to each value.
+    private static final int META_STEPS_PER_CHAR = 100;
+
+    private final SchemaRegistry registry;
+    private final SchemaLocation location;
+    private final AtomicLong loadablePartsLeft;
 
     /// @param documents returns the text of a private URI
-    JsonValidator(String uri, JsonSchemaDraft draft, Function<String, @Nullable String> documents) {
-        this.assumingMatches = load(uri, draft, documents, true);
-        this.assumingMismatches = load(uri, draft, documents, false);
-    }
-
-    private Schema load(
+    /// @param values the number of JSON values in those documents
+    JsonValidator(
             String uri,
             JsonSchemaDraft draft,
             Function<String, @Nullable String> documents,
-            boolean assumption) {
+            long values) {
         SchemaRegistryConfig config =
                 SchemaRegistryConfig.builder()
                         .formatAssertionsEnabled(false)
                         .locale(Locale.ENGLISH)
                         .preloadSchema(false)
-                        .regularExpressionFactory(regex -> {
-                            if (!Patterns.canEvaluate(regex)) {
-                                hasAssumed = true;
-                            }
-                            return text -> Patterns.matches(regex, text, assumption);
-                        })
+                        .regularExpressionFactory(
+                                regex -> text -> Evaluation.current().matches(regex, text))
                         .build();
-        return SchemaRegistry.withDefaultDialect(
+        this.registry =
+                SchemaRegistry.withDefaultDialect(
                         draft.version,
-                        registry ->
-                                registry.schemaRegistryConfig(config)
-                                        .schemaLoader(loader -> restrict(loader, documents)))
-                .getSchema(SchemaLocation.of(uri));
+                        builder ->
+                                builder.schemaRegistryConfig(config)
+                                        .dialectRegistry(new BasicDialectRegistry(DIALECTS))
+                                        .schemaLoader(loader -> restrict(loader, documents)));
+        this.location = SchemaLocation.of(uri);
+        this.loadablePartsLeft = new AtomicLong(LOADED_PARTS_MIN + LOADED_PARTS_PER_VALUE * values);
     }
 
     private static void restrict(
@@ -82,33 +84,35 @@ final class JsonValidator {
 
     static JsonValidator ofMetaSchema(JsonSchemaDraft draft) {
         return META_SCHEMAS.computeIfAbsent(
-                draft, _ -> new JsonValidator(draft.version.getDialectId(), draft, _ -> null));
+                draft, _ -> new JsonValidator(draft.version.getDialectId(), draft, _ -> null, 0));
     }
 
+    /// A pattern that cannot be evaluated first matches everything, and then nothing. Under `not`
+    /// or `patternProperties`, only the latter accepts valid values.
+    ///
     /// @throws DecodingException if the value does not match
-    void validate(JsonNode value, int sizeChars) {
-        try {
-            validate(assumingMatches, value, sizeChars);
-        } catch (DecodingException e) {
-            if (!hasAssumed || !accepts(assumingMismatches, value, sizeChars)) {
-                throw e;
-            }
+    void validate(JsonNode value, Steps steps) {
+        var first = new Evaluation(steps, this::onLoad, 1, true);
+        var errors = first.apply(this::schema, value);
+        if (errors.isEmpty()
+                || (first.hasAssumed()
+                        && new Evaluation(steps, this::onLoad, 1, false)
+                                .apply(this::schema, value)
+                                .isEmpty())) {
+            return;
         }
+        throw new DecodingException(describe(errors.getFirst()));
     }
 
-    private static boolean accepts(Schema schema, JsonNode value, int sizeChars) {
-        try {
-            validate(schema, value, sizeChars);
-            return true;
-        } catch (DecodingException _) {
-            return false;
-        }
+    /// The library loads it on first use, and the targets of its references when it reaches them.
+    private Schema schema() {
+        return registry.getSchema(location);
     }
 
-    private static void validate(Schema schema, JsonNode value, int sizeChars) {
-        var errors = errors(schema, value, sizeChars, 1);
-        if (!errors.isEmpty()) {
-            throw new DecodingException(describe(errors.getFirst()));
+    private void onLoad(long parts) {
+        if (loadablePartsLeft.addAndGet(-parts) < 0) {
+            throw new DecodingException(
+                    "the schema expands to too many subschemas. Move those that have a $id, or that a $ref names, to its top-level definitions");
         }
     }
 
@@ -116,7 +120,13 @@ final class JsonValidator {
     List<Flaw> flaws(JsonNode schema, int sizeChars) {
         var flaws = new LinkedHashMap<String, Flaw>();
         var steps = new Steps();
-        for (var error : errors(assumingMatches, schema, sizeChars, Flaw.COUNT_MAX)) {
+        var evaluation =
+                new Evaluation(
+                        new Steps(Steps.STEPS_MAX + (long) META_STEPS_PER_CHAR * sizeChars),
+                        this::onLoad,
+                        Flaw.COUNT_MAX,
+                        true);
+        for (var error : evaluation.apply(this::schema, schema)) {
             String key = error.getSchemaLocation() + " " + error.getInstanceNode().asText();
             if (!flaws.containsKey(key)) {
                 String description = describe(error);
@@ -131,41 +141,5 @@ final class JsonValidator {
     private static String describe(com.networknt.schema.Error error) {
         String path = error.getInstanceLocation().toString();
         return (path.isEmpty() ? "" : "at " + path + ": ") + error.getMessage();
-    }
-
-    private static List<com.networknt.schema.Error> errors(
-            Schema schema, JsonNode value, int sizeChars, int wanted) {
-        var steps = new Steps(STEPS_MIN + (long) STEPS_PER_CHAR * sizeChars);
-        var context =
-                new ExecutionContext(schema.createExecutionContext().getExecutionConfig()) {
-                    @Override
-                    public void evaluationPathAddLast(String keyword) {
-                        steps.take();
-                        // The library would keep all errors.
-                        List<?> errors = getErrors();
-                        if (errors.size() > wanted) {
-                            errors.subList(wanted, errors.size()).clear();
-                        }
-                        super.evaluationPathAddLast(keyword);
-                    }
-
-                    /// The library also applies `uniqueItems` to the values of an object.
-                    @Override
-                    public void addError(com.networknt.schema.Error error) {
-                        if (!"uniqueItems".equals(error.getKeyword())
-                                || error.getInstanceNode().isArray()) {
-                            super.addError(error);
-                        }
-                    }
-                };
-        try {
-            schema.validate(context, value);
-        } catch (StackOverflowError _) {
-            throw new DecodingException("it is nested too deeply");
-        } catch (RuntimeException e) {
-            // The library links lazily, and reports an invalid schema with several exceptions.
-            throw new DecodingException(String.valueOf(e.getMessage()));
-        }
-        return context.getErrors();
     }
 }

@@ -60,9 +60,9 @@ final class ObjectRules {
     }
 
     private @Nullable Problem acceptsOmissions(Subschema reader, ValueSet writer) {
-        Set<String> required = writer.required();
-        steps.take(required.size());
+        Set<String> required = writer.required(steps);
         for (JsonNode each : reader.get("required")) {
+            steps.take();
             String name = each.asText();
             if (!required.contains(name)
                     && (policy == PROVEN || !hasDefault(reader.named("properties").get(name)))) {
@@ -98,7 +98,7 @@ final class ObjectRules {
                 reader.named("patternProperties").entrySet(),
                 each -> {
                     String pattern = each.getKey();
-                    steps.take();
+                    steps.take(1L + writer.all().size());
                     boolean isCompared =
                             applied == PROVEN
                                     || writer.keyword("patternProperties")
@@ -132,8 +132,9 @@ final class ObjectRules {
         boolean isCovered = !schemas.isEmpty();
         for (Map.Entry<String, Subschema> each : reader.named("patternProperties").entrySet()) {
             steps.take();
-            isCovered |= Patterns.matches(each.getKey(), name, false);
-            if (Patterns.matches(each.getKey(), name, true)) {
+            Patterns.Result match = Patterns.find(each.getKey(), name, steps);
+            isCovered |= match.orElse(false);
+            if (match.orElse(true)) {
                 schemas.add(each.getValue());
             }
         }
@@ -186,13 +187,16 @@ final class ObjectRules {
                                     .toList(),
                             steps));
         }
-        Set<String> present = writer.required();
+        Set<String> present = writer.required(steps);
         Stream.concat(writer.keyword("dependencies"), writer.keyword("dependentRequired"))
                 .map(each -> each.path(name))
                 .filter(JsonNode::isArray)
                 .flatMap(JsonNode::valueStream)
-                .forEach(each -> present.add(each.asText()));
-        steps.take(present.size());
+                .forEach(each -> {
+                    steps.take();
+                    present.add(each.asText());
+                });
+        steps.take(JsonCost.of(reader.get(keyword).path(name)));
         return first(
                 reader.get(keyword).path(name),
                 each ->

@@ -2,12 +2,17 @@ package dev.odradek.broker.schema.json;
 
 import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.text.LinearPattern;
+import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.Steps;
 import java.util.HexFormat;
-import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The regular expressions of schemas. They run in linear time, so one with lookaround or
 /// backreferences cannot be evaluated, and neither can a very large one. Thread-safe.
+///
+/// Each [Steps] pays for compiling the patterns that it uses, even if they are cached, so that no
+/// result depends on earlier requests.
 final class Patterns {
     private static final int SIZE_MAX = 50_000;
     private static final int ENTRY_SIZE = 50;
@@ -18,45 +23,123 @@ final class Patterns {
     /// Each `\p{L}` has its own table of ranges.
     private static final int UNICODE_CLASS_SIZE = 60;
 
+    private static final int COMPILE_MICROS_MAX = 1_000_000;
+    private static final int STEPS_PER_MICRO = 4;
+    private static final int INSTRUCTIONS_PER_STEP = 16;
+
     private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
+    private static final Pattern COUNT = Pattern.compile("\\{\\d");
+
+    /// A count after a part that may match the empty string, or contain other counts.
+    private static final Pattern COUNT_OF_GROUP = Pattern.compile("(?:[)$^]|\\\\[bBAzE])\\{\\d");
+
+    /// A counted class at the start of the text, as in `^[a-z]{1,255}$`.
+    private static final Pattern LEADING_COUNT =
+            Pattern.compile(
+                    "\\^(?:\\[(?:[^]\\[\\\\]|\\\\.)++]|\\\\[dDsSwW]|\\\\p\\{\\w++}|\\.)\\{\\d");
+
     private static final int HEX_DIGITS = 4;
 
     /// The characters of ECMA-262's `\s`, for use inside a character class.
     private static final String SPACES = "\\t-\\r\\p{Zs}\\x{2028}\\x{2029}\\x{FEFF}";
 
-    private static final BoundedCache<String, Optional<LinearPattern>> COMPILED =
+    private static final BoundedCache<String, Compiled> COMPILED =
             new BoundedCache<>(
                     Math.min(10L * SIZE_MAX, Runtime.getRuntime().maxMemory() / 32 / SIZE_BYTES));
 
+    enum Result {
+        FOUND,
+        NOT_FOUND,
+        /// The expression cannot be evaluated.
+        UNKNOWN;
+
+        boolean orElse(boolean assumption) {
+            return this == UNKNOWN ? assumption : this == FOUND;
+        }
+    }
+
+    /// @param pattern null if it cannot be evaluated
+    /// @param size the memory that it takes, in instructions
+    /// @param widthPerChar the instructions that each character can add to those that are active
+    private record Compiled(
+            @Nullable LinearPattern pattern, long size, long compileSteps, long widthPerChar) {}
+
     private Patterns() {}
 
-    static boolean canEvaluate(String regex) {
-        return matches(regex, "", true) == matches(regex, "", false);
-    }
-
-    /// Whether the text contains a match.
+    /// Searches the text for a match.
     ///
-    /// @param otherwise the result if the expression cannot be evaluated
-    static boolean matches(String regex, String text, boolean otherwise) {
-        Optional<LinearPattern> pattern = COMPILED.get(regex);
-        if (pattern == null) {
-            pattern = compile(regex);
-            long size =
-                    pattern.map(LinearPattern::size).orElse(regex.length())
-                            + UNICODE_CLASS_SIZE * UNICODE_CLASS.matcher(regex).results().count();
-            pattern = size > SIZE_MAX ? Optional.empty() : pattern;
-            COMPILED.put(
-                    regex, pattern, ENTRY_SIZE + (pattern.isPresent() ? size : regex.length()));
+    /// @throws DecodingException if that could take more steps than are left
+    static Result find(String regex, String text, Steps steps) {
+        steps.takeForText(regex);
+        Compiled compiled =
+                steps.recall(regex) instanceof Compiled known ? known : payFor(regex, steps);
+        LinearPattern pattern = compiled.pattern();
+        // Each character of an expression becomes at most two instructions, apart from counts.
+        long width =
+                pattern == null
+                        ? 0
+                        : Math.min(
+                                pattern.size(),
+                                2L * regex.length()
+                                        + compiled.widthPerChar() * (text.length() + 1));
+        steps.take(1 + (text.length() + 1L) * width / INSTRUCTIONS_PER_STEP);
+        try {
+            return pattern == null
+                    ? Result.UNKNOWN
+                    : pattern.isFoundIn(text) ? Result.FOUND : Result.NOT_FOUND;
+        } catch (LinearPattern.RejectedException _) {
+            return Result.UNKNOWN;
         }
-        return pattern.map(each -> each.isFoundIn(text)).orElse(otherwise);
     }
 
-    private static Optional<LinearPattern> compile(String regex) {
-        try {
-            return Optional.of(LinearPattern.compile(translate(regex)));
-        } catch (LinearPattern.RejectedException _) {
-            return Optional.empty();
+    private static Compiled payFor(String regex, Steps steps) {
+        Compiled compiled = COMPILED.get(regex);
+        if (compiled == null) {
+            compiled = compile(regex);
+            COMPILED.put(regex, compiled, compiled.size());
         }
+        steps.take(compiled.compileSteps());
+        steps.remember(regex, compiled, SIZE_BYTES * compiled.size());
+        return compiled;
+    }
+
+    private static Compiled compile(String regex) {
+        long tablesSize = UNICODE_CLASS_SIZE * UNICODE_CLASS.matcher(regex).results().count();
+        if (regex.length() + tablesSize > SIZE_MAX) {
+            return unevaluable(regex, JsonCost.ofText(regex));
+        }
+        String translated = translate(regex);
+        double micros = LinearPattern.compileCost(translated);
+        // The estimate itself takes about a step for each character.
+        long steps = translated.length();
+        if (micros > COMPILE_MICROS_MAX) {
+            return unevaluable(regex, steps);
+        }
+        steps += (long) (STEPS_PER_MICRO * micros);
+        try {
+            var pattern = LinearPattern.compile(translated);
+            long size = pattern.size() + tablesSize;
+            return size > SIZE_MAX
+                    ? unevaluable(regex, steps)
+                    : new Compiled(pattern, ENTRY_SIZE + size, steps, widthPerChar(regex));
+        } catch (LinearPattern.RejectedException _) {
+            return unevaluable(regex, steps);
+        }
+    }
+
+    private static Compiled unevaluable(String regex, long steps) {
+        return new Compiled(null, ENTRY_SIZE + 2L * regex.length() / SIZE_BYTES, steps, 0);
+    }
+
+    /// A match takes time for each active instruction at each character. Most of a large pattern
+    /// are the copies that counts create. One more copy of a counted class can become active with
+    /// each character, unless it can only start at the beginning of the text.
+    private static long widthPerChar(String regex) {
+        if (COUNT_OF_GROUP.matcher(regex).find()) {
+            return SIZE_MAX;
+        }
+        return COUNT.matcher(regex).results().count()
+                - (LEADING_COUNT.matcher(regex).lookingAt() ? 1 : 0);
     }
 
     /// Rewrites the escapes of ECMA-262 that RE2 lacks, or defines for ASCII only.

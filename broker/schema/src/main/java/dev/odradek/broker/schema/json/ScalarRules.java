@@ -1,6 +1,7 @@
 package dev.odradek.broker.schema.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
 import dev.odradek.broker.format.Steps;
 import java.math.BigDecimal;
 import java.util.List;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares the keywords of a reader that contain no schemas with the values of a writer.
 final class ScalarRules {
+    private static final int VALUES_PER_STEP = 64;
+
     /// A limit on a number or a size, as an upper one: lower limits are negated.
     private record Limit(BigDecimal value, boolean isExclusive) {
         boolean implies(Limit other) {
@@ -44,6 +47,7 @@ final class ScalarRules {
     private static boolean isImplied(
             String keyword, Subschema reader, ValueSet writer, Steps steps) {
         JsonNode rule = reader.get(keyword);
+        steps.take(rule.isValueNode() ? JsonCost.ofTopLevel(rule) : 0);
         return switch (keyword) {
             case "const" -> isListed(List.of(rule), writer, steps);
             case "enum" -> isListed(rule.valueStream().toList(), writer, steps);
@@ -55,21 +59,22 @@ final class ScalarRules {
                     holds(
                             writer,
                             JsonNode::isNumber,
-                            value -> divides(rule, value.decimalValue()),
+                            value -> divides(rule, value, steps),
                             () ->
                                     !hasNumbers(writer)
                                             || writer.keyword(keyword)
-                                                    .anyMatch(each ->
-                                                            divides(rule, each.decimalValue()))
+                                                    .anyMatch(each -> divides(rule, each, steps))
                                             || (!writer.kinds().contains(Kind.FRACTION)
-                                                    && divides(rule, BigDecimal.ONE)));
+                                                    && divides(rule, IntNode.valueOf(1), steps)));
             case "pattern" ->
                     !writer.kinds().contains(Kind.STRING)
                             || writer.keyword(keyword).anyMatch(rule::equals)
                             || holds(
                                     writer,
                                     JsonNode::isTextual,
-                                    value -> Patterns.matches(rule.asText(), value.asText(), false),
+                                    value ->
+                                            Patterns.find(rule.asText(), value.asText(), steps)
+                                                    .orElse(false),
                                     () -> false);
             case "minLength", "maxLength" -> isSizeWithin(keyword, rule, writer, Kind.STRING);
             case "minItems", "maxItems" -> isSizeWithin(keyword, rule, writer, Kind.ARRAY);
@@ -97,10 +102,11 @@ final class ScalarRules {
     private static boolean isListed(List<JsonNode> allowed, ValueSet writer, Steps steps) {
         List<JsonNode> values = writer.values();
         if (values == null) {
+            steps.take(allowed.size() / VALUES_PER_STEP);
             return writer.kinds().equals(Set.of(Kind.NULL))
                     && allowed.stream().anyMatch(JsonNode::isNull);
         }
-        steps.take((long) allowed.size() + values.size());
+        steps.take(JsonCost.of(allowed) + JsonCost.of(values));
         return JsonTrees.identities(allowed).containsAll(JsonTrees.identities(values));
     }
 
@@ -108,9 +114,10 @@ final class ScalarRules {
         return writer.kinds().contains(Kind.INTEGER) || writer.kinds().contains(Kind.FRACTION);
     }
 
-    private static boolean divides(JsonNode divisor, BigDecimal number) {
+    private static boolean divides(JsonNode divisor, JsonNode number, Steps steps) {
+        steps.take(JsonCost.ofTopLevel(divisor) + JsonCost.ofTopLevel(number));
         return divisor.decimalValue().signum() != 0
-                && number.remainder(divisor.decimalValue()).signum() == 0;
+                && number.decimalValue().remainder(divisor.decimalValue()).signum() == 0;
     }
 
     private static boolean isWithin(

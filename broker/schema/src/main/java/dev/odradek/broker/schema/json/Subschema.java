@@ -20,6 +20,8 @@ final class Subschema {
     static final Subschema ANYTHING = new Subschema(BooleanNode.TRUE, JsonSchemaDraft.V7);
     static final Subschema NOTHING = new Subschema(BooleanNode.FALSE, JsonSchemaDraft.V7);
 
+    private static final int NAME_CHARS_MAX = 4096;
+
     private static final List<String> IN_PLACE =
             List.of(
                     "allOf",
@@ -36,7 +38,8 @@ final class Subschema {
     final JsonSchemaDraft draft;
     private final List<String> keywords;
 
-    /// The `$ref` as it was written, or else the title, or "".
+    /// The `$ref` as it was written, or else the title, or "". Comparisons use it often, so it is
+    /// shortened.
     final String name;
 
     /// The kinds that `type` allows.
@@ -52,7 +55,8 @@ final class Subschema {
         this.json = json;
         this.draft = draft;
         this.keywords = json.propertyStream().map(Map.Entry::getKey).filter(this::has).toList();
-        this.name = json.path(json.has("$ref") ? "$ref" : "title").asText("");
+        String label = json.path(json.has("$ref") ? "$ref" : "title").asText("");
+        this.name = label.substring(0, Math.min(label.length(), NAME_CHARS_MAX));
         this.kinds = Kind.allowedBy(this);
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.odradek.broker.format.Steps;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,15 +20,41 @@ final class UnionIndex {
     /// A case of the alternative with the index `owner`.
     private record Leaf(int owner, ValueSet values) {}
 
-    /// A mark by which an alternative can be recognized in another version.
-    private sealed interface Trait {}
+    /// A mark by which an alternative can be recognized in another version. It is comparable, so
+    /// that names with equal hash codes do not slow down the index.
+    private record Trait(Source source, String property, String text) implements Comparable<Trait> {
+        private static final Comparator<Trait> ORDER =
+                Comparator.comparing(Trait::source)
+                        .thenComparing(Trait::property)
+                        .thenComparing(Trait::text);
 
-    private record Name(String text) implements Trait {}
+        enum Source {
+            NAME,
+            PROPERTY,
+            VALUE,
+            VALUE_OF_PROPERTY
+        }
 
-    private record Property(String name) implements Trait {}
+        static Trait name(String name) {
+            return new Trait(Source.NAME, "", name);
+        }
 
-    /// @param property null for a value of the alternative itself
-    private record Value(@Nullable String property, Object identity) implements Trait {}
+        static Trait property(String name) {
+            return new Trait(Source.PROPERTY, name, "");
+        }
+
+        /// @param property null for a value of the alternative itself
+        static Trait value(@Nullable String property, JsonNode value) {
+            return property == null
+                    ? new Trait(Source.VALUE, "", JsonTrees.identity(value))
+                    : new Trait(Source.VALUE_OF_PROPERTY, property, JsonTrees.identity(value));
+        }
+
+        @Override
+        public int compareTo(Trait other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     private final Steps steps;
     private final List<Leaf> leaves = new ArrayList<>();
@@ -72,20 +99,18 @@ final class UnionIndex {
         values.split().reversed().stream()
                 .map(each -> each.chosen().name)
                 .filter(each -> !each.isEmpty())
-                .forEach(each -> traits.add(new Name(each)));
+                .forEach(each -> traits.add(Trait.name(each)));
         List<String> names = values.propertyNames().distinct().toList();
         names.forEach(name -> traits.addAll(valuesOf(name, values.property(name, steps))));
-        names.forEach(name -> traits.add(new Property(name)));
+        names.forEach(name -> traits.add(Trait.property(name)));
         return traits;
     }
 
-    private static List<Value> valuesOf(@Nullable String property, ValueSet values) {
+    private static List<Trait> valuesOf(@Nullable String property, ValueSet values) {
         List<JsonNode> listed = values.values();
         return listed == null
                 ? List.of()
-                : listed.stream()
-                        .map(each -> new Value(property, JsonTrees.identity(each)))
-                        .toList();
+                : listed.stream().map(each -> Trait.value(property, each)).toList();
     }
 
     private List<Integer> leavesWith(Trait trait) {
@@ -104,7 +129,7 @@ final class UnionIndex {
 
     /// Returns the only alternative with a name, or -1.
     int named(String name) {
-        return soleOwner(new Name(name));
+        return soleOwner(Trait.name(name));
     }
 
     private int soleOwner(Trait trait) {
@@ -124,11 +149,11 @@ final class UnionIndex {
             retain(remaining, unlisted, valuesOf(null, values));
         }
         if (values.kinds().equals(Set.of(Kind.OBJECT))) {
-            for (String name : values.required()) {
+            for (String name : values.required(steps)) {
                 if (remaining.cardinality() > 1) {
                     ValueSet property = values.property(name, steps);
                     if (property.values() == null) {
-                        retain(remaining, open, List.of(new Property(name)));
+                        retain(remaining, open, List.of(Trait.property(name)));
                     } else {
                         retain(
                                 remaining,
@@ -145,7 +170,7 @@ final class UnionIndex {
     }
 
     /// Retains the leaves that are in `kept` or have one of the traits.
-    private void retain(BitSet remaining, BitSet kept, List<? extends Trait> traits) {
+    private void retain(BitSet remaining, BitSet kept, List<Trait> traits) {
         var allowed = (BitSet) kept.clone();
         for (Trait trait : traits) {
             List<Integer> found = leavesWith(trait);
@@ -161,7 +186,7 @@ final class UnionIndex {
     private BitSet unlistedFor(String name) {
         steps.take(leaves.size() / Long.SIZE);
         var found = (BitSet) open.clone();
-        leavesWith(new Property(name))
+        leavesWith(Trait.property(name))
                 .forEach(leaf ->
                         found.set(
                                 leaf,

@@ -70,7 +70,7 @@ record ValueSet(
             }
         }
         if (listed != null) {
-            steps.take(listed.size());
+            steps.take(JsonCost.of(listed));
             listed = listed.stream().filter(each -> remaining.contains(Kind.of(each))).toList();
             remaining.retainAll(listed.stream().map(Kind::of).collect(Collectors.toSet()));
         }
@@ -83,6 +83,11 @@ record ValueSet(
             return List.of(schema.get("const"));
         }
         return schema.has("enum") ? schema.get("enum").valueStream().toList() : null;
+    }
+
+    /// Returns the steps for reading the listed values.
+    long valueSteps() {
+        return values == null ? 0 : JsonCost.of(values);
     }
 
     boolean isEmpty() {
@@ -156,7 +161,8 @@ record ValueSet(
         return all.stream().filter(each -> each.has(name)).map(each -> each.get(name));
     }
 
-    Set<String> required() {
+    Set<String> required(Steps steps) {
+        keyword("required").forEach(each -> steps.take(JsonCost.ofTopLevel(each)));
         return keyword("required")
                 .flatMap(JsonNode::valueStream)
                 .map(JsonNode::asText)
@@ -175,8 +181,9 @@ record ValueSet(
             Stream.ofNullable(schema.named("properties").get(name)).forEach(schemas::add);
             for (Map.Entry<String, Subschema> each : schema.named("patternProperties").entrySet()) {
                 steps.take();
-                isCovered |= Patterns.matches(each.getKey(), name, true);
-                if (Patterns.matches(each.getKey(), name, false)) {
+                Patterns.Result match = Patterns.find(each.getKey(), name, steps);
+                isCovered |= match.orElse(true);
+                if (match.orElse(false)) {
                     schemas.add(each.getValue());
                 }
             }
@@ -190,6 +197,7 @@ record ValueSet(
     /// Returns the values of the properties that `properties` does not list, and that match none of
     /// the patterns in `unmatched`.
     ValueSet otherProperties(Set<String> unmatched, Steps steps) {
+        keyword("patternProperties").forEach(each -> steps.take(JsonCost.ofTopLevel(each)));
         return ANYTHING.and(
                 all.stream()
                         .filter(each ->
