@@ -28,6 +28,13 @@ import org.jspecify.annotations.Nullable;
 public final class Candidate {
     private static final int PROBLEMS_MAX = 10;
 
+    /// Limits the comparisons with all versions, because other changes wait for them.
+    private static final long TRANSITIVE_STEPS_MAX = 20 * Steps.STEPS_MAX;
+
+    /// Limits a search, in which each version costs as much as the request's contract, even if its
+    /// own is far smaller.
+    private static final long SURPLUS_VALUES_MAX = 2_000_000;
+
     private final SchemaParser parser;
     private final Versions versions;
     private final Subject subject;
@@ -119,9 +126,20 @@ public final class Candidate {
             boolean includesDeleted, Likeness insufficient, Predicate<Contract> isWanted) {
         Version found = null;
         Likeness closest = insufficient;
+        long sentValues = Contract.of(submission.schema()).size();
+        long surplusValues = 0;
         for (Version each : versions.of(subject.toString()).descendingMap().values()) {
-            if ((includesDeleted || !each.isDeleted())
-                    && isWanted.test(Contract.of(each.schema()))) {
+            if (each.isDeleted() && !includesDeleted) {
+                continue;
+            }
+            Contract stored = Contract.of(each.schema());
+            surplusValues += sentValues - stored.size();
+            if (surplusValues > SURPLUS_VALUES_MAX) {
+                throw Code.INVALID_SCHEMA.because(
+                        "Invalid schema: its metadata and rules are too large to compare with all versions of subject '%s'. Make them smaller, or delete old versions",
+                        subject);
+            }
+            if (isWanted.test(stored)) {
                 Likeness likeness = text.compareWith(each);
                 if (likeness == Likeness.IDENTICAL) {
                     return each;
@@ -221,6 +239,10 @@ public final class Candidate {
     /// Like [#incompatibilities()], for the given versions, the latest first.
     public List<String> incompatibilities(Stream<Version> earlier) {
         var problems = new ArrayList<String>();
+        var total =
+                new Steps(
+                        TRANSITIVE_STEPS_MAX,
+                        "Delete old versions, or use a level that is not transitive");
         for (Version each :
                 inGroup(earlier)
                         .limit(config.level().isTransitive() ? Long.MAX_VALUE : 1)
@@ -228,13 +250,13 @@ public final class Candidate {
             if (config.level() != Level.NONE
                     && problems.isEmpty()
                     && (text.canBeParsed() || text.compareWith(each) == Likeness.NONE)) {
-                compare(each, problems);
+                compare(each, problems, total);
             }
         }
         return problems.stream().limit(PROBLEMS_MAX).toList();
     }
 
-    private void compare(Version other, List<String> problems) {
+    private void compare(Version other, List<String> problems, Steps total) {
         ParsedSchema parsed = text.parsed();
         int number = other.number();
         if (!other.schema().type().equals(text.asSent().type())) {
@@ -247,14 +269,14 @@ public final class Candidate {
             ParsedSchema old = parser.parse(versions, subject.context(), other.schema());
 
             if (config.level().isBackward()) {
-                LargeSchemas.incompatibilities(parsed, old, config.policy(), new Steps())
+                incompatibilities(parsed, old, total)
                         .forEach(each ->
                                 problems.add(
                                         "The new schema cannot read the data of version %d: %s"
                                                 .formatted(number, each)));
             }
             if (config.level().isForward()) {
-                LargeSchemas.incompatibilities(old, parsed, config.policy(), new Steps())
+                incompatibilities(old, parsed, total)
                         .forEach(each ->
                                 problems.add(
                                         "Version %d cannot read the data of the new schema: %s"
@@ -265,5 +287,13 @@ public final class Candidate {
                     "The new schema cannot be compared with version %d: %s"
                             .formatted(number, e.reason()));
         }
+    }
+
+    private List<String> incompatibilities(ParsedSchema reader, ParsedSchema writer, Steps total) {
+        var steps = new Steps();
+        List<String> problems =
+                LargeSchemas.incompatibilities(reader, writer, config.policy(), steps);
+        total.take(steps.taken());
+        return problems;
     }
 }

@@ -64,6 +64,20 @@ record Contract(Map<String, Object> metadata, Map<String, Object> rules) {
         return result;
     }
 
+    /// Returns the number of JSON values.
+    long size() {
+        return sizeOf(metadata) + sizeOf(rules);
+    }
+
+    private static long sizeOf(Object value) {
+        return 1
+                + switch (value) {
+                    case Map<?, ?> map -> map.values().stream().mapToLong(Contract::sizeOf).sum();
+                    case List<?> list -> list.stream().mapToLong(Contract::sizeOf).sum();
+                    default -> 0;
+                };
+    }
+
     Schema applyTo(Schema schema) {
         return new Schema(schema.type(), schema.text(), schema.references(), metadata, rules);
     }

@@ -47,6 +47,7 @@ final class SchemaText {
     private final Versions versions;
     private final String context;
     private final Schema schema;
+    private final Set<Map.Entry<String, VersionKey>> targets;
     private @Nullable ParsedSchema parsed;
     private @Nullable RegistryException failure;
     private @Nullable Forms forms;
@@ -60,6 +61,7 @@ final class SchemaText {
         this.schema =
                 requested.withReferences(
                         requested.references().stream().map(this::pinned).toList());
+        this.targets = targets(schema);
     }
 
     private Reference pinned(Reference reference) {
@@ -128,7 +130,7 @@ final class SchemaText {
     /// @param version in the same context
     Likeness compareWith(Version version) {
         Schema other = version.schema();
-        boolean hasSameReferences = targets(other).equals(targets(schema));
+        boolean hasSameReferences = targets(other).equals(targets);
         if (!other.type().equals(schema.type())
                 || !(hasSameReferences || schema.references().isEmpty())) {
             return Likeness.NONE;
