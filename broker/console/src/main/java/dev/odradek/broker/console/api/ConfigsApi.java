@@ -10,6 +10,7 @@ import static dev.odradek.metadata.ResourceType.CLUSTER;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 
+import dev.odradek.broker.config.setting.UrlText;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.cluster.ConsolePermissions;
 import dev.odradek.broker.console.cluster.ConsoleUser;
@@ -173,14 +174,21 @@ public final class ConfigsApi {
                 .toList();
     }
 
-    private static JsonObject item(DescribeConfigsResourceResult config) {
+    /// A URL with credentials is hidden as a whole, because the edit dialog would save a shortened
+    /// one.
+    static JsonObject item(DescribeConfigsResourceResult config) {
+        String value = config.value();
+        boolean isSensitive =
+                config.isSensitive()
+                        || (value != null
+                                && !UrlText.ofSetting(config.name(), value).equals(value));
         return new JsonObject()
                 .with("name", config.name())
-                .with("value", config.isSensitive() ? null : config.value())
+                .with("value", isSensitive ? null : value)
                 .with("default", config.configSource() == DEFAULT_SOURCE)
                 .with("source", word(SOURCES, config.configSource()))
                 .with("readOnly", config.readOnly())
-                .with("sensitive", config.isSensitive())
+                .with("sensitive", isSensitive)
                 .with("type", word(VALUE_TYPES, config.configType()))
                 .with("documentation", config.documentation());
     }
