@@ -75,8 +75,9 @@ public final class UrlText {
     private static String replace(String text, UnaryOperator<String> reduce) {
         var result = new StringBuilder();
         int done = 0;
+        int lastAt = text.lastIndexOf('@');
         for (Matcher start = START.matcher(text); start.find(done); ) {
-            int end = endOf(text, start.end());
+            int end = endOf(text, start.end(), lastAt);
             result.append(text, done, start.start(1))
                     .append(reduce.apply(text.substring(start.start(1), end)));
             done = end;
@@ -85,10 +86,10 @@ public final class UrlText {
     }
 
     /// @param authority the index after the scheme
-    private static int endOf(String text, int authority) {
+    /// @param lastAt the index of the last `@` in the text, or -1
+    private static int endOf(String text, int authority, int lastAt) {
         int end = endOfWord(text, authority);
         String word = text.substring(authority, end);
-        int lastAt = text.lastIndexOf('@');
         // A password with a space looks like an invalid port.
         boolean continues =
                 lastAt > end
@@ -101,14 +102,11 @@ public final class UrlText {
     private static int endOfWord(String text, int from) {
         Matcher delimiter = END.matcher(text);
         int end = delimiter.find(from) ? delimiter.start() : text.length();
-        while (end > from && isPunctuation(text, from, end)) {
+        // A closing bracket may belong to an IPv6 address.
+        String punctuation = text.indexOf('[', from, end) < 0 ? ".,:;')]" : ".,:;')";
+        while (end > from && punctuation.indexOf(text.charAt(end - 1)) >= 0) {
             end--;
         }
         return end;
-    }
-
-    private static boolean isPunctuation(String text, int from, int end) {
-        char last = text.charAt(end - 1);
-        return last == ']' ? text.indexOf('[', from, end) < 0 : ".,:;')".indexOf(last) >= 0;
     }
 }
