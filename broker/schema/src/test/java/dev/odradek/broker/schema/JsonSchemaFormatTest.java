@@ -432,6 +432,17 @@ class JsonSchemaFormatTest {
     }
 
     @Test
+    void constantsMatchNestedNumbersByValue() {
+        for (String text : List.of("{'const':[1.5,{'a':2}]}", "{'enum':[[1.5,{'a':2}]]}")) {
+            ParsedSchema schema = JSON.parse(text);
+
+            assertThat(accepts(schema, "[1.5,{\"a\":2}]")).as(text).isTrue();
+            assertThat(accepts(schema, "[1.50,{\"a\":2.0}]")).as(text).isTrue();
+            assertThat(accepts(schema, "[1.25,{\"a\":2}]")).as(text).isFalse();
+        }
+    }
+
+    @Test
     void normalizedFormIgnoresTheSpellingOfFractions() {
         assertThat(
                         Formats.JSON

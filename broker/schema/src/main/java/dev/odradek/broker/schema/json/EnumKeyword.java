@@ -8,35 +8,61 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.keyword.BaseKeywordValidator;
 import com.networknt.schema.keyword.KeywordType;
 import com.networknt.schema.path.NodePath;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Applies `enum`. The library's own set takes quadratic time for values with equal hash codes.
+/// Applies `enum` or `const`. The library takes quadratic time for values with equal hash codes,
+/// and compares nested numbers by their representation.
 final class EnumKeyword extends BaseKeywordValidator {
     /// Errors are shortened to this length anyway.
     private static final int LISTED_CHARS_MAX = 400;
 
     private final Set<String> allowed;
+    private final boolean allowsContainers;
     private final String listed;
 
-    EnumKeyword(SchemaLocation location, JsonNode rule, Schema parent, SchemaContext context) {
-        super(KeywordType.ENUM, rule, location, parent, context);
-        this.allowed =
-                rule.isArray() ? JsonTrees.identities(rule.valueStream().toList()) : Set.of();
-        String all =
-                rule.valueStream()
-                        .limit(LISTED_CHARS_MAX)
-                        .map(JsonNode::toString)
-                        .collect(Collectors.joining(", ", "[", "]"));
+    /// @param type ENUM or CONST
+    EnumKeyword(
+            KeywordType type,
+            SchemaLocation location,
+            JsonNode rule,
+            Schema parent,
+            SchemaContext context) {
+        super(type, rule, location, parent, context);
+        String all;
+        if (type == KeywordType.CONST) {
+            this.allowed = JsonTrees.identities(List.of(rule));
+            all = rule.isValueNode() ? rule.asText() : rule.toString();
+        } else {
+            this.allowed =
+                    rule.isArray() ? JsonTrees.identities(rule.valueStream().toList()) : Set.of();
+            all =
+                    rule.valueStream()
+                            .limit(LISTED_CHARS_MAX)
+                            .map(JsonNode::toString)
+                            .collect(Collectors.joining(", ", "[", "]"));
+        }
+        this.allowsContainers =
+                type == KeywordType.CONST
+                        ? rule.isContainerNode()
+                        : rule.valueStream().anyMatch(JsonNode::isContainerNode);
         this.listed = all.substring(0, Math.min(all.length(), LISTED_CHARS_MAX));
+    }
+
+    private boolean isAllowed(JsonNode value, Evaluation evaluation) {
+        if (value.isContainerNode() && !allowsContainers) {
+            return false;
+        }
+        evaluation.steps().take(JsonCost.of(value));
+        return allowed.contains(JsonTrees.identity(value));
     }
 
     @Override
     public void validate(
             ExecutionContext context, JsonNode value, JsonNode root, NodePath location) {
-        ((Evaluation) context).steps().take(JsonCost.of(value));
-        if (!allowed.contains(JsonTrees.identity(value))) {
+        if (!isAllowed(value, (Evaluation) context)) {
             context.addError(
                     error().instanceNode(value)
                             .instanceLocation(location)

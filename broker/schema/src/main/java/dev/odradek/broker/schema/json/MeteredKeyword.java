@@ -9,6 +9,7 @@ import com.networknt.schema.Specification;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.keyword.AnnotationKeyword;
 import com.networknt.schema.keyword.Keyword;
+import com.networknt.schema.keyword.KeywordType;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.keyword.NonValidationKeyword;
 import com.networknt.schema.path.NodePath;
@@ -54,7 +55,10 @@ record MeteredKeyword(Keyword keyword) implements Keyword {
         Evaluation.current().onLoad(partsOf(location, rule));
         KeywordValidator validator =
                 switch (getValue()) {
-                    case "enum" -> new EnumKeyword(location, rule, parent, context);
+                    case "enum" ->
+                            new EnumKeyword(KeywordType.ENUM, location, rule, parent, context);
+                    case "const" ->
+                            new EnumKeyword(KeywordType.CONST, location, rule, parent, context);
                     case "uniqueItems" -> new UniqueItemsKeyword(location, rule, parent, context);
                     // For any other type, the library only checks the spelling of its name, with
                     // an expression that takes exponential time.
@@ -84,8 +88,8 @@ record MeteredKeyword(Keyword keyword) implements Keyword {
 
     private long stepsOf(JsonNode rule) {
         return switch (getValue()) {
-            case "enum", "$ref", "anyOf", "oneOf" -> 0;
-            case "const", "required", "dependentRequired" -> JsonCost.of(rule) - 1;
+            case "const", "enum", "$ref", "anyOf", "oneOf" -> 0;
+            case "required", "dependentRequired" -> JsonCost.of(rule) - 1;
             case "dependencies" ->
                     rule.valueStream().filter(JsonNode::isArray).mapToLong(JsonCost::of).sum();
             default ->
