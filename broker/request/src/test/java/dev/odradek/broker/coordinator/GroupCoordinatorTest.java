@@ -347,9 +347,9 @@ class GroupCoordinatorTest {
         try (var caught = new CapturedLog(RecordBatches.class.getName(), Level.SEVERE)) {
             var small = commit(commitRequest("g", 2, 1));
             assertThat(commitNow(commitRequest("g", 100, 2)))
-                    .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+                    .isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
             assertThat(commitNow(commitRequest("g", 100, 3)))
-                    .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+                    .isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
 
             assertThat(error(small.getFirst())).isEqualTo(ErrorCode.NONE);
             assertThat(caught.lines())
@@ -368,7 +368,7 @@ class GroupCoordinatorTest {
     void changedBatchLimitAppliesAtOnce() {
         leadAll();
         OffsetCommitRequest large = commitRequest("g", 20_000, 1);
-        assertThat(commitNow(large)).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+        assertThat(commitNow(large)).isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
 
         logOf("g").maxBatchBytes(8_000_000);
 
@@ -383,7 +383,7 @@ class GroupCoordinatorTest {
 
         assertThat(commitNow(commitRequest("g", 100, 1))).isEqualTo(ErrorCode.NONE);
         assertThat(commitNow(commitRequest("g", 5_000, 2)))
-                .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+                .isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
 
         assertThat(logOf("g").recordCounts()).containsExactly(100);
         failover("g", 2_000);
