@@ -17,7 +17,6 @@ import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.controller.config.ConfigChange;
-import dev.odradek.controller.config.ResourceChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ public final class ConfigChanges {
     /// @param scope TOPIC, BROKER, GROUP or CLIENT_METRICS
     /// @param resource the resource name; empty for the cluster default of brokers
     /// @param existing the current raw values of the resource
-    /// @param changes as [ResourceChanges] accepts them
+    /// @param changes as `ResourceChanges` accepts them
     public ChangeOutcome incremental(
             Scope scope,
             String resource,

@@ -1,7 +1,6 @@
 package dev.odradek.broker.schema.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.odradek.broker.format.Steps;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
