@@ -29,6 +29,9 @@ public final class PatternSearches implements AutoCloseable {
 
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /// A larger pattern could exceed a turn between two checks of its [MeteredText].
+    private static final int SHARED_INSTRUCTIONS_MAX = 10_000;
+
     /// Long enough to justify the slowest compilation, which each turn repeats.
     private static final long SLOW_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -130,7 +133,12 @@ public final class PatternSearches implements AutoCloseable {
                     isSlow = true;
                     return null;
                 }
-                return matchUntilEndOfTurn(LinearPattern.compile(regex)) ? new Found(found) : null;
+                LinearPattern pattern = LinearPattern.compile(regex);
+                if (!isSlow && pattern.size() > SHARED_INSTRUCTIONS_MAX) {
+                    isSlow = true;
+                    return null;
+                }
+                return matchUntilEndOfTurn(pattern) ? new Found(found) : null;
             } catch (OverrunException _) {
                 isSlow = true;
                 return null;

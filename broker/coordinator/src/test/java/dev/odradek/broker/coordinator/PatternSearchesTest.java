@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The clock advances whenever it is read, so each name and each check during a match takes a step.
 class PatternSearchesTest implements Clock, Tasks {
@@ -44,9 +46,14 @@ class PatternSearchesTest implements Clock, Tasks {
         assertThat(((Found) many.getFirst()).names()).hasSize(100);
     }
 
-    @Test
-    void expensiveCompilationNeverRunsOnTheSharedWorkers() {
-        List<Result> result = search("\\pL|".repeat(200) + "t0", names(2));
+    static List<String> expensivePatterns() {
+        return List.of("\\pL|".repeat(200) + "t0", "(?:a{0,1000}){20}t0");
+    }
+
+    @ParameterizedTest
+    @MethodSource("expensivePatterns")
+    void expensivePatternIsNeverMatchedOnTheSharedWorkers(String regex) {
+        List<Result> result = search(regex, names(2));
 
         shared.runAll();
         assertThat(result).isEmpty();
