@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 
-/// Estimates the [Steps] that work on JSON values takes. A short scalar takes one.
+/// Estimates the `Steps` that work on JSON values takes. A short scalar takes one.
 final class JsonCost {
     private static final int CHARS_PER_STEP = 32;
     private static final int MEMBERS_PER_STEP = 4;
