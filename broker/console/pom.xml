@@ -67,6 +67,8 @@
               </artifactItems>
               <outputDirectory>${project.build.outputDirectory}/dev/odradek/broker/console/web/lib</outputDirectory>
               <markersDirectory>${project.build.directory}/web-libraries</markersDirectory>
+              <!-- The markers outlive the files, because .ci/check deletes the classes of a changed module. -->
+              <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
         </executions>
