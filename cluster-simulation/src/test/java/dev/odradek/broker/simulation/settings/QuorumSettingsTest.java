@@ -27,8 +27,8 @@ class QuorumSettingsTest extends SettingsFixture {
     private void writeMetadata(int records, int bytesEach) {
         for (int i = 0; i < records; i++) {
             alter(
-                    ConfigResource.group(GROUP),
-                    "errors.deadletterqueue.topic.name",
+                    new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "filler"),
+                    "metrics",
                     "x".repeat(bytesEach) + nowMs());
         }
     }
