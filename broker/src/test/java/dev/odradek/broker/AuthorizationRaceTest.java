@@ -275,7 +275,12 @@ class AuthorizationRaceTest {
 
         for (int i = 0; i < rows.size(); i++) {
             Row row = rows.get(i);
-            assertThat(send(row, byName, () -> {})).as("%s", row).isEqualTo(whileMissing.get(i));
+            // These have no names, and the state of their other topic changes between requests.
+            if (!Set.of(Apis.SHARE_FETCH, Apis.SHARE_ACKNOWLEDGE).contains(row.api())) {
+                assertThat(send(row, byName, () -> {}))
+                        .as("%s", row)
+                        .isEqualTo(whileMissing.get(i));
+            }
             assertThat(send(row, byId, () -> {})).as("%s", row).doesNotContain(topic.name);
         }
         topic.delete();
