@@ -20,6 +20,7 @@ import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTran
 import dev.odradek.wire.message.AddPartitionsToTxnResponse;
 import dev.odradek.wire.message.AddPartitionsToTxnResponse.AddPartitionsToTxnResult;
 import dev.odradek.wire.message.Apis;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends requests to transaction coordinators to verify that partitions are in a transaction, or to
-/// add them. All requests for one node in one iteration of its channel's event loop are batched
-/// together.
+/// add them. A node serves the requests of a connection one at a time, so each has one request in
+/// flight, and the transactions that arrive meanwhile share the next.
 ///
 /// Source: Kafka 4.3.1 AddPartitionsToTxnManager; KIP-890.
 @OwnedBy("any thread")
@@ -145,7 +146,9 @@ public final class AddPartitionsToTxnSender {
     @OwnedBy("the channel's event loop")
     private final class Remote {
         private final PeerChannel channel;
-        private final Map<String, PendingRequest> queued = new LinkedHashMap<>();
+        private List<PendingRequest> queued = new ArrayList<>();
+        // Whether a request is in flight or about to be sent.
+        private boolean isBusy;
 
         Remote(PeerAddress address) {
             channel = channels.channel(ChannelNames.TRANSACTIONS, address);
@@ -159,24 +162,34 @@ public final class AddPartitionsToTxnSender {
         }
 
         private void enqueue(PendingRequest pending) {
-            String id = pending.transaction().transactionalId();
-            if (queued.containsKey(id)) {
-                // A request can contain each transactional ID only once.
-                send();
-            }
-            boolean first = queued.isEmpty();
-            queued.put(id, pending);
-            if (first && !channel.loop().offer(this::send)) {
-                send();
+            queued.add(pending);
+            if (!isBusy) {
+                isBusy = true;
+                if (!channel.loop().offer(this::sendQueued)) {
+                    sendQueued();
+                }
             }
         }
 
-        private void send() {
-            if (queued.isEmpty()) {
+        /// Removes the first request of each transactional ID, which a batch can contain only once.
+        private List<PendingRequest> take() {
+            var taken = new LinkedHashMap<String, PendingRequest>();
+            var later = new ArrayList<PendingRequest>();
+            for (PendingRequest pending : queued) {
+                if (taken.putIfAbsent(pending.transaction().transactionalId(), pending) != null) {
+                    later.add(pending);
+                }
+            }
+            queued = later;
+            return List.copyOf(taken.values());
+        }
+
+        private void sendQueued() {
+            List<PendingRequest> sent = take();
+            isBusy = !sent.isEmpty();
+            if (!isBusy) {
                 return;
             }
-            List<PendingRequest> sent = List.copyOf(queued.values());
-            queued.clear();
             AddPartitionsToTxnRequest request = request(sent);
             boolean onlyVerifies =
                     request.transactions().stream()
@@ -188,8 +201,13 @@ public final class AddPartitionsToTxnSender {
                     outcome -> onOutcome(sent, outcome));
         }
 
-        private static void onOutcome(
+        private void onOutcome(
                 List<PendingRequest> sent, PeerOutcome<AddPartitionsToTxnResponse> outcome) {
+            if (outcome instanceof PeerOutcome.Failed) {
+                // These would wait for another timeout, even after their coordinator has moved.
+                take().forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
+            }
+            sendQueued();
             switch (outcome) {
                 case PeerOutcome.Responded<AddPartitionsToTxnResponse> responded ->
                         complete(sent, responded.response());

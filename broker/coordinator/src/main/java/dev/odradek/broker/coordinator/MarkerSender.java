@@ -38,10 +38,6 @@ public final class MarkerSender {
     private static final Logger log = LoggerFactory.getLogger(MarkerSender.class);
     private static final BugLog bugs = new BugLog(log);
 
-    /// The maximum number of in-flight requests per broker. At the limit, markers accumulate for
-    /// the next request.
-    private static final int MAX_IN_FLIGHT = 4;
-
     /// The markers of one transaction for one broker.
     private record PendingMarkers(
             TransactionMarkers markers,
@@ -200,12 +196,13 @@ public final class MarkerSender {
         }
     }
 
-    /// The queue of markers for another broker.
+    /// The queue of markers for another broker. That broker serves the requests of a connection one
+    /// at a time, so one is in flight, and the markers that arrive meanwhile share the next.
     @OwnedBy("its monitor, which is not held while sending or running callbacks")
     private final class Destination {
         private final int id;
         private List<PendingMarkers> queued = new ArrayList<>();
-        private int inFlight;
+        private boolean isInFlight;
 
         private Destination(int id) {
             this.id = id;
@@ -221,10 +218,10 @@ public final class MarkerSender {
         private void sendQueued() {
             List<PendingMarkers> all;
             synchronized (this) {
-                if (inFlight == MAX_IN_FLIGHT || queued.isEmpty()) {
+                if (isInFlight || queued.isEmpty()) {
                     return;
                 }
-                inFlight++;
+                isInFlight = true;
                 all = queued;
                 queued = new ArrayList<>();
             }
@@ -243,7 +240,7 @@ public final class MarkerSender {
 
         private void onDone(Runnable report) {
             synchronized (this) {
-                inFlight--;
+                isInFlight = false;
             }
             report.run();
             sendQueued();

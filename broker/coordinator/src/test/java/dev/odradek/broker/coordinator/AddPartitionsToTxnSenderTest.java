@@ -135,8 +135,28 @@ class AddPartitionsToTxnSenderTest {
         tasks.runDue();
         peers.last().negotiateVersions(5, Apis.ADD_PARTITIONS_TO_TXN);
 
-        assertThat(ids(next().read(Apis.ADD_PARTITIONS_TO_TXN))).containsExactly("a");
-        assertThat(ids(next().read(Apis.ADD_PARTITIONS_TO_TXN))).containsExactly("a");
+        assertThat(ids(respond())).containsExactly("a");
+        assertThat(ids(respond())).containsExactly("a");
+    }
+
+    @Test
+    void batchesTransactionsWhileARequestIsInFlight() {
+        electCoordinator();
+        for (String id : List.of("a", "b", "c")) {
+            submit(id, TransactionSupport.BROKER_ADDS_PARTITIONS);
+            tasks.runDue();
+        }
+        peers.last().negotiateVersions(5, Apis.ADD_PARTITIONS_TO_TXN);
+
+        assertThat(ids(respond())).containsExactly("a");
+        assertThat(ids(respond())).containsExactly("b", "c");
+    }
+
+    private AddPartitionsToTxnRequest respond() {
+        FakePeers.Received received = next();
+        AddPartitionsToTxnRequest request = received.read(Apis.ADD_PARTITIONS_TO_TXN);
+        peers.last().respond(received, new AddPartitionsToTxnResponse());
+        return request;
     }
 
     @Test
@@ -204,9 +224,12 @@ class AddPartitionsToTxnSenderTest {
         electCoordinator();
         var a = submit("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
+        var queued = submit("b", TransactionSupport.SUPPORTS_ABORTABLE);
+        tasks.runDue();
         peers.last().disconnect(PeerEvents.DisconnectCause.REFUSED);
         tasks.runDue();
 
         assertThat(a).containsExactly(Map.of(ORDERS, ErrorCode.NETWORK_EXCEPTION));
+        assertThat(queued).isEqualTo(a);
     }
 }

@@ -176,17 +176,15 @@ class MarkerSenderTest {
     }
 
     @Test
-    void batchesMarkersWhileRequestsAreInFlight() {
+    void batchesMarkersWhileARequestIsInFlight() {
         var results = new ArrayList<Map<TopicPartition, ErrorCode>>();
         for (int producerId = 0; producerId < 10; producerId++) {
             results.add(write(producerId, partition(1)));
         }
         connect();
 
-        for (int i = 0; i < 4; i++) {
-            assertThat(respond(ErrorCode.NONE).markers()).hasSize(1);
-        }
-        assertThat(respond(ErrorCode.NONE).markers()).hasSize(6);
+        assertThat(respond(ErrorCode.NONE).markers()).hasSize(1);
+        assertThat(respond(ErrorCode.NONE).markers()).hasSize(9);
 
         assertThat(results).allMatch(each -> each.equals(Map.of(partition(1), ErrorCode.NONE)));
     }
@@ -202,7 +200,7 @@ class MarkerSenderTest {
 
         respond(ErrorCode.NONE);
 
-        assertThat(results.subList(4, 6))
+        assertThat(results.subList(1, 6))
                 .allMatch(each -> each.equals(Map.of(partition(1), ErrorCode.NETWORK_EXCEPTION)));
     }
 
