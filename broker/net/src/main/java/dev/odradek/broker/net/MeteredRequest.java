@@ -43,6 +43,7 @@ final class MeteredRequest extends PendingResponse {
 
     @Override
     public void onRequestStart(RequestContext requestContext, Message request) {
+        super.onRequestStart(requestContext, request);
         context = requestContext;
         kind = RequestKind.of(request.apiKey(), requestContext.apiVersion(), request);
         waitReason = WaitReason.of(request);

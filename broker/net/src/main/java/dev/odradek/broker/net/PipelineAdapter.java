@@ -21,6 +21,11 @@ final class PipelineAdapter extends ChannelInboundHandlerAdapter implements Fram
     }
 
     @Override
+    public boolean admits(int frameBytes) {
+        return pipeline.admits(frameBytes);
+    }
+
+    @Override
     public void onFrame(ByteBuf frame, long receivedNanos) {
         pipeline.onFrame(frame, receivedNanos);
     }

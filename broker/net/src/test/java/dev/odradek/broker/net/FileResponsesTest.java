@@ -17,8 +17,8 @@ import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
-import dev.odradek.wire.message.MetadataRequest;
-import dev.odradek.wire.message.MetadataResponse;
+import dev.odradek.wire.message.ListOffsetsRequest;
+import dev.odradek.wire.message.ListOffsetsResponse;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
@@ -56,10 +56,15 @@ class FileResponsesTest {
     private volatile List<int[]> ranges = List.of();
     private volatile BooleanSupplier truncation = () -> false;
     private volatile int readAhead;
-    private volatile @Nullable Responder<MetadataResponse> waiting;
+    private volatile @Nullable Responder<ListOffsetsResponse> waiting;
     private final TestNode node =
             new TestNode(
-                    new StubHandler<>(Apis.METADATA, (_, _, reply) -> this.waiting = reply),
+                    new StubHandler<>(
+                            Apis.LIST_OFFSETS,
+                            (context, _, reply) -> {
+                                context.connection().markAsFollower();
+                                this.waiting = reply;
+                            }),
                     new StubHandler<>(
                             Apis.FETCH,
                             (context, _, reply) -> {
@@ -183,14 +188,18 @@ class FileResponsesTest {
     void disconnectReleasesRecordsThatWaitForAnEarlierResponse() throws IOException {
         ranges = List.of(new int[] {0, 100});
         RawClient client = node.client();
-        client.send(Apis.METADATA, 9, 1, new MetadataRequest());
+        // Only the fetches of a follower can wait for an earlier response.
+        client.send(Apis.LIST_OFFSETS, 7, 0, new ListOffsetsRequest());
+        TestNode.await("the client is a follower", () -> waiting != null);
+        requireNonNull(waiting).sendNothing();
+        client.send(Apis.LIST_OFFSETS, 7, 1, new ListOffsetsRequest());
         client.send(Apis.FETCH, 12, 2, new FetchRequest());
         TestNode.await("the fetch has its response", () -> held.get() > 0);
 
         client.close();
 
         TestNode.await("all file ranges are released", () -> held.get() == 0);
-        requireNonNull(waiting).send(new MetadataResponse());
+        requireNonNull(waiting).sendNothing();
     }
 
     @Test

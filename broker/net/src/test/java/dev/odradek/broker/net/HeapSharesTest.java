@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +37,6 @@ class HeapSharesTest {
 
     private final List<String> started = new CopyOnWriteArrayList<>();
     private final Queue<Responder<MetadataResponse>> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger responses = new AtomicInteger();
     private final TestNode node =
             new TestNode(NodeHeap.of(96 * MIB), new StubHandler<>(Apis.METADATA, this::handle));
 
@@ -66,19 +64,22 @@ class HeapSharesTest {
     }
 
     @Test
-    void responsesBehindALongPollAreCounted() throws IOException {
+    void requestsBehindALongPollTakeNoHeapForResponses() throws IOException {
         RawClient client = user("alice");
         send(client, "wait");
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 6; i++) {
             send(client, "send 5");
         }
-        TestNode.await("all requests have a response", () -> responses.get() == 20);
-        assertThat(node.heap.responses().usedBytes()).isBetween(20L * MIB, 24L * MIB);
+        TestNode.await("the poll has started", () -> !waiting.isEmpty());
+        node.server.sweep();
+        assertThat(node.heap.responses().usedBytes()).isZero();
 
         completeWaiting();
         receive(client);
-        assertThat(client.endsWithin(24 * MIB)).isTrue();
-        assertThat(node.closed(CloseReason.MEMORY)).isOne();
+        // Together, these responses exceed the user's share.
+        for (int i = 0; i < 6; i++) {
+            assertThat(receive(client).topics()).hasSize(5 * 32);
+        }
     }
 
     @Test
@@ -190,7 +191,6 @@ class HeapSharesTest {
                     _ -> reply.send(response(Integer.parseInt(argument))));
         } else {
             reply.send(response(Integer.parseInt(argument)));
-            responses.incrementAndGet();
         }
     }
 

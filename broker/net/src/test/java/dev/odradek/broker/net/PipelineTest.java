@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.dispatch.DelegatingResponder;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
@@ -24,6 +23,7 @@ import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.MetadataResponse;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceResponse;
+import dev.odradek.wire.record.BatchLayout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -31,9 +31,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -99,7 +99,7 @@ class PipelineTest {
         @Override
         public void handle(
                 RequestContext context, ProduceRequest request, Responder<ProduceResponse> reply) {
-            produce(context, request, reply);
+            hold(context, request, reply);
         }
     }
 
@@ -115,51 +115,111 @@ class PipelineTest {
     }
 
     @Test
+    void startsRequestWhenAllEarlierOnesHaveCompleted() throws IOException {
+        RawClient client = node.client();
+        sendTogether(client, metadata(1), produce(2, -1, idempotentBatch()), metadata(3));
+        assertThat(waiting).hasSize(1);
+        assertThat(produced).isEmpty();
+
+        waiting.getFirst().send(new MetadataResponse());
+        client.receive(Apis.METADATA, 9, 1);
+        awaitProduced(1).finishReading();
+        node.server.sweep();
+        assertThat(waiting).hasSize(1);
+
+        produced.getFirst().reply().send(new ProduceResponse());
+        client.receive(Apis.PRODUCE, 9, 2);
+        TestNode.await("the last request has started", () -> waiting.size() == 2);
+    }
+
+    @Test
     void sendsResponsesInRequestOrder() throws IOException {
         RawClient client = node.client();
-        for (int id = 0; id < 20; id++) {
-            client.send(Apis.METADATA, 9, id, new MetadataRequest());
-        }
-        TestNode.await("all requests have started", () -> waiting.size() == 20);
+        startOverlapping(client, 20);
 
-        for (int id = 19; id >= 0; id--) {
-            waiting.get(id).send(new MetadataResponse().clusterId("n" + id));
-        }
+        produced.reversed().forEach(held -> held.reply().send(new ProduceResponse()));
 
         for (int id = 0; id < 20; id++) {
-            assertThat(client.receive(Apis.METADATA, 9, id).clusterId()).isEqualTo("n" + id);
+            client.receive(Apis.PRODUCE, 9, id);
         }
+    }
+
+    @Test
+    void atMostFiveRequestsWithoutProducerIdOverlap() throws IOException {
+        RawClient client = node.client();
+        sendTogether(
+                client,
+                IntStream.range(0, 7)
+                        .mapToObj(id -> produce(id, -1, bytes(100, id)))
+                        .toArray(byte[][]::new));
+        for (int count = 1; count <= 5; count++) {
+            awaitProduced(count).finishReading();
+        }
+        // The producer would retry this request too, if it gave up on the first.
+        produced.get(1).reply().send(new ProduceResponse());
+        node.server.sweep();
+        assertThat(produced).hasSize(5);
+
+        produced.getFirst().reply().send(new ProduceResponse());
+
+        awaitProduced(6).finishReading();
+        awaitProduced(7).finishReading();
+        produced.subList(2, 7).forEach(held -> held.reply().sendNothing());
+    }
+
+    @Test
+    void largeRequestBehindAWaitingOneStaysInTheSocket() throws IOException {
+        RawClient client = node.client();
+        byte[] records = bytes(20_000, 1);
+        sendTogether(client, metadata(1), produce(2, 1, records));
+        node.server.sweep();
+        assertThat(node.server.requestMemoryUsedBytes()).isZero();
+
+        waiting.getFirst().send(new MetadataResponse());
+
+        assertThat(ByteBufUtil.getBytes(awaitProduced(1).records())).isEqualTo(records);
+        produced.getFirst().reply().sendNothing();
+    }
+
+    @Test
+    void noticesDisconnectBehindAWaitingRequestAndStillStartsTheNext() throws IOException {
+        try (RawClient client = node.client()) {
+            sendTogether(client, metadata(1), produce(2, 0, bytes(10, 2)));
+        }
+        TestNode.await("the connection is closed", () -> node.server.connectionCount() == 0);
+        assertThat(produced).isEmpty();
+
+        waiting.getFirst().send(new MetadataResponse());
+
+        awaitProduced(1).reply().sendNothing();
     }
 
     @Test
     void skipsRequestWithoutResponse() throws IOException {
         RawClient client = node.client();
-        for (int id = 0; id < 3; id++) {
-            client.send(Apis.METADATA, 9, id, new MetadataRequest());
-        }
-        TestNode.await("all requests have started", () -> waiting.size() == 3);
+        startOverlapping(client, 3);
 
-        waiting.get(2).send(new MetadataResponse());
-        waiting.get(0).sendNothing();
-        waiting.get(1).send(new MetadataResponse());
+        produced.get(2).reply().send(new ProduceResponse());
+        produced.get(0).reply().sendNothing();
+        produced.get(1).reply().send(new ProduceResponse());
 
-        client.receive(Apis.METADATA, 9, 1);
-        client.receive(Apis.METADATA, 9, 2);
+        client.receive(Apis.PRODUCE, 9, 1);
+        client.receive(Apis.PRODUCE, 9, 2);
     }
 
     @Test
-    void handlerCanCloseConnection() throws IOException {
+    void handlerCanCloseConnectionAndNoLaterRequestStarts() throws IOException {
         RawClient client = node.client();
-        client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        client.send(Apis.METADATA, 9, 2, new MetadataRequest());
-        TestNode.await("both requests have started", () -> waiting.size() == 2);
+        startOverlapping(client, 1);
+        sendTogether(client, produce(1, 0, idempotentBatch()), produce(2, 0, idempotentBatch()));
 
-        waiting.get(1).closeConnection("enough");
-        waiting.get(0).send(new MetadataResponse());
+        awaitProduced(2).reply().closeConnection("enough");
+        produced.getFirst().reply().send(new ProduceResponse());
 
-        client.receive(Apis.METADATA, 9, 1);
+        client.receive(Apis.PRODUCE, 9, 0);
         assertThat(client.isClosedByNode()).isTrue();
         assertThat(node.closed(CloseReason.HANDLER)).isEqualTo(1);
+        assertThat(produced).hasSize(2);
     }
 
     @Test
@@ -189,40 +249,27 @@ class PipelineTest {
     }
 
     @Test
-    void deferredWorkWaitsForTheThrottleAlsoThroughDelegatingResponder() throws IOException {
+    void requestThatWasReadAheadWaitsForTheThrottle() throws IOException {
         RawClient client = node.client();
-        client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        client.send(Apis.METADATA, 9, 2, new MetadataRequest());
-        TestNode.await("both requests have started", () -> waiting.size() == 2);
-        var second =
-                new DelegatingResponder<>(waiting.get(1)) {
-                    @Override
-                    public void send(MetadataResponse response) {
-                        waiting.get(1).send(response);
-                    }
-                };
-        var startedNanos = new CompletableFuture<Long>();
-        second.whenNext(() -> startedNanos.complete(System.nanoTime()));
+        sendTogether(client, metadata(1), RawClient.frame(Apis.FETCH, 12, 2, new FetchRequest()));
 
         long throttledNanos = System.nanoTime();
         waiting.getFirst().send(new MetadataResponse().throttleTimeMs(300));
 
-        TestNode.await("the deferred work has started", startedNanos::isDone);
-        second.send(new MetadataResponse());
-        assertThat(startedNanos.join() - throttledNanos).isGreaterThanOrEqualTo(300_000_000);
+        client.receive(Apis.METADATA, 9, 1);
+        client.receive(Apis.FETCH, 12, 2);
+        assertThat(System.nanoTime() - throttledNanos).isGreaterThanOrEqualTo(300_000_000);
     }
 
     @Test
     void longestOverlappingThrottleApplies() throws IOException {
         RawClient client = node.client();
-        client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        client.send(Apis.METADATA, 9, 2, new MetadataRequest());
-        TestNode.await("both requests have started", () -> waiting.size() == 2);
+        startOverlapping(client, 2);
         long throttledNanos = System.nanoTime();
-        waiting.get(0).send(new MetadataResponse().throttleTimeMs(300));
-        waiting.get(1).send(new MetadataResponse().throttleTimeMs(1));
-        client.receive(Apis.METADATA, 9, 1);
-        client.receive(Apis.METADATA, 9, 2);
+        produced.get(0).reply().send(new ProduceResponse().throttleTimeMs(300));
+        produced.get(1).reply().send(new ProduceResponse().throttleTimeMs(1));
+        client.receive(Apis.PRODUCE, 9, 0);
+        client.receive(Apis.PRODUCE, 9, 1);
 
         client.send(Apis.FETCH, 12, 3, new FetchRequest());
         client.receive(Apis.FETCH, 12, 3);
@@ -232,22 +279,18 @@ class PipelineTest {
     @Test
     void limitsOutstandingRequests() throws IOException {
         RawClient client = node.client();
-        int sent = 3 * RequestPipeline.MAX_OUTSTANDING;
-        for (int id = 0; id < sent; id++) {
-            client.send(Apis.METADATA, 9, id, new MetadataRequest());
+        int limit = RequestPipeline.MAX_OUTSTANDING;
+        startOverlapping(client, limit);
+        for (int id = limit; id < 3 * limit; id++) {
+            client.send(Apis.PRODUCE, 9, id, produceRequest(-1, idempotentBatch()));
         }
-        TestNode.await(
-                "the maximum number of requests is outstanding",
-                () -> waiting.size() == RequestPipeline.MAX_OUTSTANDING);
         node.server.sweep();
         node.server.sweep();
-        assertThat(waiting).hasSize(RequestPipeline.MAX_OUTSTANDING);
+        assertThat(produced).hasSize(limit);
 
-        for (int id = 0; id < sent; id++) {
-            int next = id;
-            TestNode.await("the next request has started", () -> waiting.size() > next);
-            waiting.get(id).send(new MetadataResponse());
-            client.receive(Apis.METADATA, 9, id);
+        for (int id = 0; id < 3 * limit; id++) {
+            awaitProduced(id + 1).reply().send(new ProduceResponse());
+            client.receive(Apis.PRODUCE, 9, id);
         }
     }
 
@@ -328,11 +371,7 @@ class PipelineTest {
     @Test
     void requestsReceivedBeforeResetStillStart() throws IOException {
         RawClient client = node.client();
-        var frames = new ByteArrayOutputStream();
-        frames.write(RawClient.frame(Apis.PRODUCE, 9, 1, produceRequest(0, bytes(10, 1))));
-        frames.write(RawClient.frame(Apis.PRODUCE, 9, 2, produceRequest(0, bytes(10, 2))));
-        client.send(frames.toByteArray());
-        TestNode.await("the first request has started", () -> produced.size() == 1);
+        sendTogether(client, produce(1, 0, bytes(10, 1)), produce(2, 0, bytes(10, 2)));
         client.reset();
         TestNode.await("the connection is closed", () -> node.server.connectionCount() == 0);
 
@@ -419,7 +458,43 @@ class PipelineTest {
         assertThat(thrown.get()).isNull();
     }
 
-    private void produce(
+    /// Starts idempotent Produce requests, whose IDs count from 0, and leaves them incomplete.
+    private void startOverlapping(RawClient client, int count) throws IOException {
+        for (int id = 0; id < count; id++) {
+            client.send(Apis.PRODUCE, 9, id, produceRequest(-1, idempotentBatch()));
+            awaitProduced(id + 1).finishReading();
+        }
+    }
+
+    /// Returns the Produce request with this number, counted from 1, once it has started.
+    private HeldProduce awaitProduced(int number) {
+        TestNode.await("request " + number + " has started", () -> produced.size() >= number);
+        return produced.get(number - 1);
+    }
+
+    /// Sends frames that arrive in one read, and returns once the node has handled that read.
+    private void sendTogether(RawClient client, byte[]... frames) throws IOException {
+        int started = waiting.size() + produced.size();
+        client.send(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(frames)));
+        TestNode.await("a request has started", () -> waiting.size() + produced.size() > started);
+        node.server.sweep();
+    }
+
+    private static byte[] metadata(int id) {
+        return RawClient.frame(Apis.METADATA, 9, id, new MetadataRequest());
+    }
+
+    private static byte[] produce(int id, int acks, byte[] records) {
+        return RawClient.frame(Apis.PRODUCE, 9, id, produceRequest(acks, records));
+    }
+
+    private static byte[] idempotentBatch() {
+        byte[] header = new byte[BatchLayout.HEADER_BYTES];
+        header[BatchLayout.MAGIC_AT] = BatchLayout.MAGIC;
+        return header;
+    }
+
+    private void hold(
             RequestContext context, ProduceRequest request, Responder<ProduceResponse> reply) {
         var records =
                 (BufferedRecords)

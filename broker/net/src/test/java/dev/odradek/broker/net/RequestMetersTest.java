@@ -13,6 +13,8 @@ import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.message.ListOffsetsResponse;
 import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.MetadataResponse;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.ProduceResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -28,8 +30,15 @@ class RequestMetersTest {
     private static final Offset<Double> ROUNDING = Offset.offset(0.001);
 
     private final List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
+    private final List<Responder<ProduceResponse>> producing = new CopyOnWriteArrayList<>();
     private final TestNode node =
             new TestNode(
+                    new StubHandler<>(
+                            Apis.PRODUCE,
+                            (_, _, reply) -> {
+                                advanceMs(5);
+                                producing.add(reply);
+                            }),
                     new StubHandler<>(
                             Apis.METADATA,
                             (_, _, reply) -> {
@@ -61,23 +70,23 @@ class RequestMetersTest {
     @Test
     void timesAddUpToTheTotal() throws IOException {
         RawClient client = node.client();
-        client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        client.send(Apis.METADATA, 9, 2, new MetadataRequest());
-        TestNode.await("both requests are pending", () -> waiting.size() == 2);
+        client.send(Apis.PRODUCE, 9, 1, new ProduceRequest());
+        client.send(Apis.PRODUCE, 9, 2, new ProduceRequest());
+        TestNode.await("both requests are pending", () -> producing.size() == 2);
         advanceMs(20);
-        waiting.get(1).send(new MetadataResponse().throttleTimeMs(3));
+        producing.get(1).send(new ProduceResponse().throttleTimeMs(3));
         node.server.sweep(); // The second response is now queued behind the first.
         advanceMs(30);
-        waiting.get(0).send(new MetadataResponse());
-        client.receive(Apis.METADATA, 9, 1);
-        client.receive(Apis.METADATA, 9, 2);
+        producing.get(0).send(new ProduceResponse());
+        client.receive(Apis.PRODUCE, 9, 1);
+        client.receive(Apis.PRODUCE, 9, 2);
 
-        awaitCount("TotalTimeMs", "Metadata", 2);
-        assertThat(value("LocalTimeMs", "Metadata", "Max")).isEqualTo(5, ROUNDING);
-        assertThat(value("RemoteTimeMs", "Metadata", "Max")).isBetween(50.0, 55.0);
-        assertThat(value("ResponseQueueTimeMs", "Metadata", "Max")).isEqualTo(30, ROUNDING);
-        assertThat(value("ThrottleTimeMs", "Metadata", "Max")).isEqualTo(3, ROUNDING);
-        assertThat(value("RequestBytes", "Metadata", "Min")).isGreaterThan(10);
+        awaitCount("TotalTimeMs", "Produce", 2);
+        assertThat(value("LocalTimeMs", "Produce", "Max")).isEqualTo(5, ROUNDING);
+        assertThat(value("RemoteTimeMs", "Produce", "Max")).isBetween(50.0, 55.0);
+        assertThat(value("ResponseQueueTimeMs", "Produce", "Max")).isEqualTo(30, ROUNDING);
+        assertThat(value("ThrottleTimeMs", "Produce", "Max")).isEqualTo(3, ROUNDING);
+        assertThat(value("RequestBytes", "Produce", "Min")).isGreaterThan(10);
         double parts = 0;
         for (String part :
                 List.of(
@@ -86,12 +95,12 @@ class RequestMetersTest {
                         "RemoteTimeMs",
                         "ResponseQueueTimeMs",
                         "ResponseSendTimeMs")) {
-            parts += value(part, "Metadata", "Mean");
+            parts += value(part, "Produce", "Mean");
         }
-        assertThat(value("TotalTimeMs", "Metadata", "Mean")).isEqualTo(parts, ROUNDING);
+        assertThat(value("TotalTimeMs", "Produce", "Mean")).isEqualTo(parts, ROUNDING);
         assertThat(
                         metrics.read(
-                                "kafka.network:type=RequestMetrics,name=RequestsPerSec,request=Metadata,version=9",
+                                "kafka.network:type=RequestMetrics,name=RequestsPerSec,request=Produce,version=9",
                                 "Count"))
                 .isEqualTo(2L);
     }

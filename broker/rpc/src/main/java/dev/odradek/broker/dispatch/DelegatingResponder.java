@@ -35,11 +35,6 @@ public abstract class DelegatingResponder<R extends Message> implements Responde
     }
 
     @Override
-    public void whenNext(Runnable task) {
-        delegate.whenNext(task);
-    }
-
-    @Override
     public void build(long entries, Runnable work) {
         delegate.build(entries, work);
     }

@@ -3,8 +3,8 @@ package dev.odradek.broker.dispatch;
 /// Progress callbacks from a handler that [RequestHandler#readsFrame()], invoked before it
 /// responds. Called on the connection's event loop.
 ///
-/// The connection's next request starts once the handler has finished with the frame or has
-/// responded. This keeps appends in order and makes them visible to later requests.
+/// No other request of the connection starts until the handler has finished with the frame or has
+/// responded. This keeps the appends of overlapping Produce requests in order.
 public interface FrameProgress {
     /// For a request without a connection.
     FrameProgress NONE = new FrameProgress() {};

@@ -59,8 +59,8 @@ public interface RequestHandler<Q extends Message, R extends Message> {
     }
 
     /// Starts handling `request`. Called on the connection's event loop, in arrival order. Must not
-    /// block, and may respond later from any thread. Responses are sent in request order, and the
-    /// next request starts while this one is still pending.
+    /// block, and may respond later from any thread. The connection's next request waits for the
+    /// response, so everything that it should see must be visible by then.
     ///
     /// The handler owns the request.
     ///

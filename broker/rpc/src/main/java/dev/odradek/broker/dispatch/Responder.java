@@ -45,18 +45,9 @@ public interface Responder<R extends Message> {
         send(response);
     }
 
-    /// Runs `task` once the earlier responses of the connection have been written, or the
-    /// connection is closed. Must not be combined with [#build] or [#collect].
-    ///
-    /// @param task must be short, and must not complete the request before it returns
-    default void whenNext(Runnable task) {
-        task.run();
-    }
-
     /// Runs `work`, which builds a response without records and passes it to [#send]. A small
-    /// response is built at once. A large response is built and encoded by [LargeResponses] after
-    /// the client has read the earlier responses, and is not built at all if the client has
-    /// disconnected.
+    /// response is built at once. A large response is built and encoded by [LargeResponses], and is
+    /// not built at all if the client has disconnected.
     ///
     /// @param entries an estimate of the number of partitions, topics, settings or the like in the
     ///   response

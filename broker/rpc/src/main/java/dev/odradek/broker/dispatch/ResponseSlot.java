@@ -27,8 +27,8 @@ public interface ResponseSlot {
         close(CloseReason.MEMORY, "the heap has no room for a request");
     }
 
-    /// Releases the frame before the response is ready, which lets the connection's next request
-    /// start. Called on the event loop.
+    /// Releases the frame before the response is ready, which lets a request start that may overlap
+    /// with this one. Called on the event loop.
     void releaseFrame();
 
     /// Stops reading from the connection until the frame is released. Called on the event loop.
@@ -38,14 +38,6 @@ public interface ResponseSlot {
     /// still sent. Does nothing if the request did not arrive on the client's own connection, as
     /// with a forwarded request. Source: KIP-219.
     default void throttle(int timeMs) {}
-
-    /// Runs `task` when the earlier responses of the connection have been written, or the
-    /// connection is closed. Called at most once.
-    ///
-    /// @param task must be short, and must not complete the slot on the thread that runs it
-    default void whenNext(Runnable task) {
-        task.run();
-    }
 
     /// Completes the slot with a response, and takes ownership of it.
     void respond(OutgoingResponse response);

@@ -76,21 +76,15 @@ final class SingleUseResponder<R extends Message> implements Responder<R>, Frame
     }
 
     @Override
-    public void whenNext(Runnable task) {
-        slot.whenNext(task);
-    }
-
-    @Override
     public void build(long entries, Runnable work) {
         LargeResponses large = route.largeResponses();
         if (large == null || entries <= LargeResponses.ENTRIES_ON_LOOP_MAX) {
             work.run();
         } else {
-            slot.whenNext(() ->
-                    large.build(
-                            context.connection().heap(),
-                            entries,
-                            build -> runLarge(build, Runnable::run, work)));
+            large.build(
+                    context.connection().heap(),
+                    entries,
+                    build -> runLarge(build, Runnable::run, work));
         }
     }
 
@@ -101,17 +95,16 @@ final class SingleUseResponder<R extends Message> implements Responder<R>, Frame
             work.accept(keys);
             return;
         }
-        slot.whenNext(() ->
-                large.collect(
-                        context.connection().heap(),
-                        route.key(),
-                        keys.size(),
-                        context.loop(),
-                        build ->
-                                runLarge(
-                                        build,
-                                        large::execute,
-                                        () -> work.accept(keys.stream().distinct().toList()))));
+        large.collect(
+                context.connection().heap(),
+                route.key(),
+                keys.size(),
+                context.loop(),
+                build ->
+                        runLarge(
+                                build,
+                                large::execute,
+                                () -> work.accept(keys.stream().distinct().toList())));
     }
 
     private void runLarge(LargeResponses.Build build, Consumer<Runnable> encoder, Runnable work) {

@@ -2,11 +2,14 @@ package dev.odradek.broker.pipeline;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.OverridingMethodsMustInvokeSuper;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.OutgoingResponse;
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.ResponseSlot;
 import dev.odradek.broker.dispatch.heap.ConnectionHeap;
 import dev.odradek.broker.dispatch.heap.HeapCharge;
+import dev.odradek.wire.codec.Message;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +32,19 @@ public abstract class PendingResponse implements ResponseSlot {
 
     private final RequestPipeline<?> pipeline;
     private final int frameBytes;
+    private final Overlap overlap;
     private final HeapCharge requestCharge;
     private @Nullable HeapCharge responseCharge;
     private @Nullable ByteBuf frame;
     private @Nullable Outcome outcome;
-    private @Nullable Runnable onNext;
     private boolean hasStarted;
+    private boolean isDuplicable;
     private boolean isCharged;
     private int throttledMs;
 
     // Timestamps of the request's phases. They are set on the event loop, except for
     // `respondedNanos`, which is set by the thread that completes the request.
-    private final long receivedNanos;
+    private long receivedNanos;
     private long startedNanos;
     private boolean outlivesHandler;
     private long handledNanos;
@@ -55,13 +59,35 @@ public abstract class PendingResponse implements ResponseSlot {
         this.requestCharge = pipeline.heap().forRequest();
         this.frame = frame;
         this.frameBytes = frame.readableBytes();
+        this.overlap = pipeline.overlap(frame);
         this.receivedNanos = receivedNanos;
         this.startedNanos = startedNanos;
     }
 
     /// Records that the request starts now, after waiting for the previous request.
-    void markLateStart() {
+    ///
+    /// @param wasBlocked whether it has waited for a response. It then counts as received now, for
+    ///   its timeouts and metrics, as in Kafka, which would have left it in the socket.
+    void markLateStart(boolean wasBlocked) {
         startedNanos = pipeline.nanoTime();
+        if (wasBlocked) {
+            receivedNanos = startedNanos;
+        }
+    }
+
+    Overlap overlap() {
+        return overlap;
+    }
+
+    /// See [Overlap#isDuplicable]. False until the request has been parsed.
+    boolean isDuplicable() {
+        return isDuplicable;
+    }
+
+    @Override
+    @OverridingMethodsMustInvokeSuper
+    public void onRequestStart(RequestContext context, Message request) {
+        isDuplicable = overlap == Overlap.PRODUCE && Overlap.isDuplicable(request);
     }
 
     /// Marks the request as started, and returns its frame.
@@ -185,25 +211,6 @@ public abstract class PendingResponse implements ResponseSlot {
     public void throttle(int timeMs) {
         throttledMs = timeMs;
         pipeline.onLoop(() -> pipeline.throttle(timeMs));
-    }
-
-    @Override
-    public void whenNext(Runnable task) {
-        pipeline.onLoop(() -> {
-            onNext = task;
-            pipeline.beginNextResponse();
-        });
-    }
-
-    /// Whether the response is deferred until all earlier responses have been written.
-    boolean isDeferred() {
-        return onNext != null;
-    }
-
-    void runDeferred() {
-        Runnable task = requireNonNull(onNext);
-        onNext = null;
-        task.run();
     }
 
     /// Returns the outcome for delivery, and drops the reference to the response, because its

@@ -10,7 +10,7 @@ public abstract class ReadGate {
     public enum Hold {
         /// The request memory budget is exhausted.
         MEMORY,
-        /// The connection has reached its limit of outstanding requests.
+        /// The connection has read as far ahead as it may.
         OUTSTANDING,
         /// A request of the connection is waiting for disk I/O.
         DISK,

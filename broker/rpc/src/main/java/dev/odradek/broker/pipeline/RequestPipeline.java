@@ -9,12 +9,14 @@ import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.heap.ConnectionHeap;
 import dev.odradek.broker.dispatch.heap.HeapCharge;
+import dev.odradek.broker.pipeline.PendingResponse.Outcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The request pipeline of one connection. Starts requests in order, and sends their responses in
-/// that order, whichever completes first.
+/// The request pipeline of one connection. Reads requests ahead, starts them as the
+/// [RequestStarter] allows, and sends their responses in order.
 ///
 /// ```
 /// frame -> OutstandingRequests -> RequestStarter -> AuthenticationStage -> RequestDispatcher
@@ -38,6 +40,7 @@ public final class RequestPipeline<R extends PendingResponse> {
     private final PipelineObserver<R> observer;
     private final OutstandingRequests<R> outstanding;
     private final RequestStarter starter = new RequestStarter(this::mayStart, this::start);
+    private final Runnable startWaiting = starter::startWaiting;
     private final ThrottleTimer throttleTimer;
     private final HeapWait heapWait;
     private final ResponseWriter<R> writer;
@@ -47,6 +50,7 @@ public final class RequestPipeline<R extends PendingResponse> {
     private @Nullable PendingResponse dispatching;
     private long lastReceivedNanos;
     private boolean isClosing;
+    private boolean isCleanUpScheduled;
     private boolean hasUnsentResponses;
     // The number of requests that have started since that became true.
     private int startedAhead;
@@ -92,11 +96,11 @@ public final class RequestPipeline<R extends PendingResponse> {
                         this, connection, authenticators, outcomes, onAuthenticated);
     }
 
-    /// Whether the client is waiting for the node. This is false while the next response is waiting
+    /// Whether the client is waiting for the node. This is false while the next request is waiting
     /// for the client to read.
     public boolean isWaiting() {
         R first = outstanding.first();
-        return first != null && !(first.isDeferred() && hasUnsentResponses);
+        return first != null && (first.hasStarted() || !hasUnsentResponses);
     }
 
     /// Whether responses are waiting for the client to read, or for their records.
@@ -111,6 +115,10 @@ public final class RequestPipeline<R extends PendingResponse> {
 
     ConnectionHeap heap() {
         return connection.heap();
+    }
+
+    Overlap overlap(ByteBuf frame) {
+        return Overlap.of(frame, connection);
     }
 
     long nanoTime() {
@@ -133,6 +141,19 @@ public final class RequestPipeline<R extends PendingResponse> {
         flushes.onReadComplete();
     }
 
+    /// Whether to receive a request of this size now. Otherwise reading pauses until a request
+    /// completes. Only a few small requests are read ahead of one that may wait for long, because
+    /// larger ones would hold memory that other connections need.
+    public boolean admits(int frameBytes) {
+        if (starter.waitingBytes() + frameBytes <= RequestBudget.FREE_BYTES
+                || isClosing
+                || !starter.blocksNewRequests()) {
+            return true;
+        }
+        gate.hold(ReadGate.Hold.OUTSTANDING);
+        return false;
+    }
+
     /// Accepts a request.
     ///
     /// @param frame its readable bytes are the header and body; the pipeline releases it
@@ -142,7 +163,9 @@ public final class RequestPipeline<R extends PendingResponse> {
         observer.onReceived(request);
         outstanding.add(request);
         starter.add(request);
-        if (!isClosing) {
+        if (isClosing) {
+            scheduleCleanUp();
+        } else {
             outstanding.pauseIfAtLimit();
         }
     }
@@ -211,15 +234,19 @@ public final class RequestPipeline<R extends PendingResponse> {
 
     private void onThrottleEnd() {
         resumeAndStart(ReadGate.Hold.THROTTLED);
-        beginNextResponse();
     }
 
     private void resumeAndStart(ReadGate.Hold hold) {
         if (gate.isHeld(hold)) {
             gate.lift(hold);
-            if (!starter.isIdle()) {
-                connection.loop().tryExecute(starter::startWaiting);
-            }
+            startWaitingLater();
+        }
+    }
+
+    /// Uses a task of its own, because the caller may be the handler of another connection.
+    private void startWaitingLater() {
+        if (starter.hasWaiting()) {
+            connection.loop().tryExecute(startWaiting);
         }
     }
 
@@ -266,13 +293,22 @@ public final class RequestPipeline<R extends PendingResponse> {
         if (isClosing) {
             discardResponse(completed);
         }
-        if (released(completed) && !starter.isStarting()) {
+        boolean wasCurrent = released(completed);
+        if (wasCurrent && !isClosing && completed.outcome() instanceof Outcome.Closed) {
+            // The connection stays open for the earlier responses, but no later request may start.
+            gate.hold(ReadGate.Hold.STOPPED);
+            starter.dropWaiting();
+        }
+        if (starter.isStarting()) {
+            deliverReady();
+        } else if (wasCurrent) {
             flushes.suspend(true);
             deliverReady();
             flushes.suspend(false);
             resume();
         } else {
             deliverReady();
+            startWaitingLater();
         }
     }
 
@@ -285,6 +321,7 @@ public final class RequestPipeline<R extends PendingResponse> {
             long nowNanos = first.equals(dispatching) ? first.respondedNanos() : nanoTime();
             while (first != null && first.outcome() != null) {
                 outstanding.removeFirst();
+                starter.delivered(first);
                 deliver(first, nowNanos);
                 first = outstanding.first();
             }
@@ -293,15 +330,13 @@ public final class RequestPipeline<R extends PendingResponse> {
             resumeAndStart(ReadGate.Hold.AUTHENTICATION);
         }
         outstanding.resumeIfBelowLimits();
-        beginNextResponse();
     }
 
     private void deliver(R request, long nowNanos) {
         switch (request.takeOutcome(nowNanos)) {
-            case PendingResponse.Outcome.Responded(OutgoingResponse response) ->
-                    writer.send(request, response);
-            case PendingResponse.Outcome.NoResponse _ -> observer.onNoResponse(request);
-            case PendingResponse.Outcome.Closed(CloseReason reason, String detail) -> {
+            case Outcome.Responded(OutgoingResponse response) -> writer.send(request, response);
+            case Outcome.NoResponse _ -> observer.onNoResponse(request);
+            case Outcome.Closed(CloseReason reason, String detail) -> {
                 observer.onNoResponse(request);
                 if (!isClosing) {
                     stop(reason, detail);
@@ -314,20 +349,9 @@ public final class RequestPipeline<R extends PendingResponse> {
     /// Releases the files and the heap of a response that cannot be sent anymore. It must not wait
     /// for the requests before it, which may take days, or never end because the node shuts down.
     private void discardResponse(PendingResponse request) {
-        if (request.outcome() instanceof PendingResponse.Outcome.Responded(var response)) {
+        if (request.outcome() instanceof Outcome.Responded(var response)) {
             request.takeOutcome(nanoTime());
             writer.discard(response);
-        }
-    }
-
-    /// Builds a large response whose construction was deferred, if it is first in the queue, the
-    /// transport has room for it, and the client is not throttled.
-    void beginNextResponse() {
-        R first = outstanding.first();
-        if (first != null
-                && first.isDeferred()
-                && (isClosing || !(hasUnsentResponses || gate.isHeld(ReadGate.Hold.THROTTLED)))) {
-            first.runDeferred();
         }
     }
 
@@ -351,7 +375,6 @@ public final class RequestPipeline<R extends PendingResponse> {
         hasUnsentResponses = false;
         startedAhead = 0;
         resumeAndStart(ReadGate.Hold.UNSENT);
-        beginNextResponse();
     }
 
     // --- Closing ---------------------------------------------------------------------------------
@@ -408,10 +431,31 @@ public final class RequestPipeline<R extends PendingResponse> {
         gate.lift(ReadGate.Hold.DISK);
         heapWait.onClosed();
         starter.startWaiting();
-        beginNextResponse();
-        if (outstanding.usesHeapBudgets()) {
-            // Closing is the usual way to recover scarce heap, and no longer possible.
-            connection.loop().schedule(HeapCharge.SCARCE_MS_MAX, outstanding::releaseHeap);
+        scheduleCleanUp();
+    }
+
+    /// Bounds the time for which a closed connection holds memory. Closing is the usual way to
+    /// recover it, and no longer possible.
+    private void scheduleCleanUp() {
+        if (!isCleanUpScheduled && (starter.hasWaiting() || outstanding.usesHeapBudgets())) {
+            isCleanUpScheduled = true;
+            R first = outstanding.first();
+            connection.loop().schedule(HeapCharge.SCARCE_MS_MAX, () -> cleanUp(first));
+        }
+    }
+
+    /// Drops the requests behind one that may wait for days, as a JoinGroup can. Those behind an
+    /// append are kept, because their producer may use acks=0.
+    ///
+    /// @param first the first outstanding request when the clean-up was scheduled
+    private void cleanUp(@Nullable R first) {
+        isCleanUpScheduled = false;
+        outstanding.releaseHeap();
+        if (starter.isFull() && Objects.equals(first, outstanding.first())) {
+            starter.dropWaiting();
+        }
+        if (starter.hasWaiting()) {
+            scheduleCleanUp();
         }
     }
 }

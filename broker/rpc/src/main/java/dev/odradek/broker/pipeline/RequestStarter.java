@@ -8,8 +8,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Starts the requests of one connection in order, each after the previous one has released its
-/// frame. Most handlers release it immediately; Produce does so when its appends have finished.
+/// Starts each request of one connection when all earlier ones have completed, so that it sees
+/// their effects. [Overlap] has the exceptions, which start when the previous request has released
+/// its frame.
+///
+/// ```
+/// waiting -> running, and current while it holds its frame -> its outcome is delivered
+/// ```
 @OwnedBy("the connection's event loop")
 final class RequestStarter {
     private final BooleanSupplier mayStart;
@@ -17,6 +22,14 @@ final class RequestStarter {
     private final ArrayDeque<PendingResponse> waiting = new ArrayDeque<>(1);
     private @Nullable PendingResponse current;
     private boolean isStarting;
+    private long waitingBytes;
+    // Whether the waiting requests have waited for a response, and not only for a frame.
+    private boolean hasBlocked;
+
+    // The running requests, which all have the same overlap.
+    private int running;
+    private int runningDuplicable;
+    private Overlap runningOverlap = Overlap.NONE;
 
     /// @param mayStart whether a queued request may start now; when that changes, the caller must
     ///   call [#startWaiting]
@@ -26,10 +39,12 @@ final class RequestStarter {
     }
 
     void add(PendingResponse request) {
-        if (isIdle()) {
-            start(request);
+        if (isIdle() && mayOverlap(request)) {
+            begin(request);
         } else {
+            hasBlocked = (hasBlocked && hasWaiting()) || !mayOverlap(request);
             waiting.add(request);
+            waitingBytes += request.frameBytes();
         }
     }
 
@@ -38,9 +53,41 @@ final class RequestStarter {
         return current == null && waiting.isEmpty();
     }
 
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /// Returns the size of the requests that have not started.
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
     /// Whether a handler is running further up the call stack.
     boolean isStarting() {
         return isStarting;
+    }
+
+    /// Whether any new request would wait for a response, which can take arbitrarily long.
+    boolean blocksNewRequests() {
+        if (isFull()) {
+            return true;
+        }
+        for (PendingResponse request : waiting) {
+            if (request.overlap() == Overlap.NONE) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether the running requests allow no other to overlap with them.
+    boolean isFull() {
+        return running > 0
+                && (runningOverlap == Overlap.NONE || runningDuplicable >= Overlap.DUPLICABLE_MAX);
+    }
+
+    private boolean mayOverlap(PendingResponse next) {
+        return running == 0 || (next.overlap() == runningOverlap && !isFull());
     }
 
     /// Records that the request has released its frame. Call [#startWaiting] next.
@@ -50,15 +97,28 @@ final class RequestStarter {
         boolean wasCurrent = request.equals(current);
         if (wasCurrent) {
             current = null;
+            runningDuplicable += request.isDuplicable() ? 1 : 0;
         }
         return wasCurrent;
     }
 
+    /// Records that the request and all earlier ones have completed. Call [#startWaiting] next.
+    void delivered(PendingResponse request) {
+        if (request.hasStarted()) {
+            running--;
+            runningDuplicable -= request.isDuplicable() ? 1 : 0;
+        }
+    }
+
     void startWaiting() {
-        while (!isStarting && current == null && !waiting.isEmpty() && mayStart.getAsBoolean()) {
-            PendingResponse next = waiting.remove();
-            next.markLateStart();
-            start(next);
+        while (!isStarting && current == null && hasWaiting() && mayStart.getAsBoolean()) {
+            if (!mayOverlap(waiting.getFirst())) {
+                hasBlocked = true;
+                return;
+            }
+            PendingResponse next = takeWaiting();
+            next.markLateStart(hasBlocked);
+            begin(next);
         }
     }
 
@@ -69,13 +129,25 @@ final class RequestStarter {
 
     /// Completes the requests that have not started, without a response.
     void dropWaiting() {
-        for (PendingResponse next = waiting.poll(); next != null; next = waiting.poll()) {
-            next.completeWithoutResponse();
+        while (hasWaiting()) {
+            takeWaiting().completeWithoutResponse();
         }
     }
 
-    private void start(PendingResponse request) {
+    private PendingResponse takeWaiting() {
+        PendingResponse next = waiting.remove();
+        waitingBytes -= next.frameBytes();
+        return next;
+    }
+
+    private void begin(PendingResponse request) {
+        running++;
+        runningOverlap = request.overlap();
         current = request;
+        start(request);
+    }
+
+    private void start(PendingResponse request) {
         isStarting = true;
         try {
             start.accept(request);

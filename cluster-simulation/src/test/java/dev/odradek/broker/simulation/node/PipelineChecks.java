@@ -110,6 +110,7 @@ public final class PipelineChecks implements PipelineObserver<PipelineChecks.Req
 
         @Override
         public void onRequestStart(RequestContext context, Message request) {
+            super.onRequestStart(context, request);
             if (!context.connection().isForwarded()) {
                 clientId = context.clientId();
                 checkStart(this);

@@ -146,7 +146,11 @@ final class SimConnection implements PeerEvents {
     private void finish() {
         pipeline.onClosed();
         read();
-        checks.onClosed(isServed && !gate.isHeld(ReadGate.Hold.UNSENT) ? unread.size() : 0);
+        boolean mustRead =
+                isServed
+                        && !gate.isHeld(ReadGate.Hold.UNSENT)
+                        && !gate.isHeld(ReadGate.Hold.STOPPED);
+        checks.onClosed(mustRead ? unread.size() : 0);
         unread.clear();
     }
 

@@ -217,6 +217,9 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
                 rejectLength(length);
                 return false;
             }
+            if (!sink.admits(length)) {
+                return false;
+            }
             if (arrived - Integer.BYTES >= length) {
                 return emitFrame(from, length);
             }

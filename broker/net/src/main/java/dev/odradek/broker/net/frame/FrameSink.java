@@ -5,6 +5,11 @@ import io.netty.buffer.ByteBuf;
 
 /// Receives the frames of a connection. Called on the connection's event loop.
 public interface FrameSink {
+    /// Whether a frame of this size may be received now. If not, the sink has closed the read gate.
+    default boolean admits(int frameBytes) {
+        return true;
+    }
+
     /// Called when a frame is complete.
     ///
     /// @param frame its readable bytes are the frame without the length prefix; the sink owns the

@@ -46,13 +46,6 @@ public final class ConsumerGroupHeartbeatHandler
         return Apis.CONSUMER_GROUP_HEARTBEAT;
     }
 
-    /// Holding the frame delays the connection's next request, which would otherwise overtake a
-    /// heartbeat while a worker validates its regular expression.
-    @Override
-    public boolean readsFrame() {
-        return true;
-    }
-
     @Override
     public void handle(
             RequestContext context,

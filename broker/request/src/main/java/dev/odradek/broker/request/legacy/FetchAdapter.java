@@ -38,8 +38,6 @@ record FetchAdapter(
     @Override
     public void handle(
             RequestContext context, FetchRequest request, Responder<FetchResponse> responder) {
-        // Start the fetch only when the connection's earlier responses are written. A client that
-        // sends many requests and reads nothing then holds only one converted response.
-        responder.whenNext(new LegacyFetch(this, context, request, responder)::start);
+        new LegacyFetch(this, context, request, responder).start();
     }
 }
