@@ -28,8 +28,8 @@ enum Overlap {
     /// followers send them, and a Kafka follower has one request in flight.
     REPLICATION;
 
-    /// The maximum number of overlapping requests that [#isDuplicable]. If replication stalls, they
-    /// all time out, and the producer writes their records again.
+    /// The maximum number of [#isDuplicable] requests that are appended without a response. If
+    /// replication stalls, they all time out, and the producer writes their records again.
     static final int DUPLICABLE_MAX = 5;
 
     /// @param frame the request's header and body, which may be malformed
@@ -45,10 +45,12 @@ enum Overlap {
         return replicates && connection.isFollower() ? REPLICATION : NONE;
     }
 
-    /// Whether a retry of the request would write its records twice. A producer ID prevents that,
-    /// and so do the offsets of a [CopyWrite].
+    /// Whether the request may be retried, which would write its records twice. A producer ID
+    /// prevents that, and so do the offsets of a [CopyWrite].
     static boolean isDuplicable(Message request) {
-        if (request instanceof ProduceRequest produce && produce.acks() != CopyWrite.ACKS) {
+        if (request instanceof ProduceRequest produce
+                && produce.acks() != 0
+                && produce.acks() != CopyWrite.ACKS) {
             for (TopicProduceData topic : produce.topicData()) {
                 for (PartitionProduceData data : topic.partitionData()) {
                     if (!hasProducerId(BufferedRecords.bufferOf(data.records()))) {

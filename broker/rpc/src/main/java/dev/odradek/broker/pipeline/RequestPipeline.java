@@ -164,6 +164,7 @@ public final class RequestPipeline<R extends PendingResponse> {
         outstanding.add(request);
         starter.add(request);
         if (isClosing) {
+            starter.startWaiting();
             scheduleCleanUp();
         } else {
             outstanding.pauseIfAtLimit();
@@ -407,6 +408,7 @@ public final class RequestPipeline<R extends PendingResponse> {
             return;
         }
         isClosing = true;
+        starter.onClosed();
         gate.hold(ReadGate.Hold.STOPPED);
         observer.onClosing(reason, detail);
         outstanding.forEach(this::discardResponse);
@@ -422,6 +424,7 @@ public final class RequestPipeline<R extends PendingResponse> {
     /// it still has, while the gate is open.
     public void onClosed() {
         isClosing = true;
+        starter.onClosed();
         throttleTimer.cancel();
         writer.onClosed();
         outstanding.forEach(this::discardResponse);

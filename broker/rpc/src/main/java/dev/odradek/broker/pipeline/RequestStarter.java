@@ -28,8 +28,11 @@ final class RequestStarter {
 
     // The running requests, which all have the same overlap.
     private int running;
-    private int runningDuplicable;
     private Overlap runningOverlap = Overlap.NONE;
+
+    // The duplicable requests that have been appended, and whose responses have not been sent.
+    private int inDoubt;
+    private boolean isClosed;
 
     /// @param mayStart whether a queued request may start now; when that changes, the caller must
     ///   call [#startWaiting]
@@ -82,12 +85,11 @@ final class RequestStarter {
 
     /// Whether the running requests allow no other to overlap with them.
     boolean isFull() {
-        return running > 0
-                && (runningOverlap == Overlap.NONE || runningDuplicable >= Overlap.DUPLICABLE_MAX);
+        return inDoubt >= Overlap.DUPLICABLE_MAX || (running > 0 && runningOverlap == Overlap.NONE);
     }
 
     private boolean mayOverlap(PendingResponse next) {
-        return running == 0 || (next.overlap() == runningOverlap && !isFull());
+        return !isFull() && (running == 0 || next.overlap() == runningOverlap);
     }
 
     /// Records that the request has released its frame. Call [#startWaiting] next.
@@ -97,7 +99,7 @@ final class RequestStarter {
         boolean wasCurrent = request.equals(current);
         if (wasCurrent) {
             current = null;
-            runningDuplicable += request.isDuplicable() ? 1 : 0;
+            inDoubt += request.isDuplicable() ? 1 : 0;
         }
         return wasCurrent;
     }
@@ -106,14 +108,23 @@ final class RequestStarter {
     void delivered(PendingResponse request) {
         if (request.hasStarted()) {
             running--;
-            runningDuplicable -= request.isDuplicable() ? 1 : 0;
+            inDoubt -= request.isDuplicable() && !isClosed ? 1 : 0;
         }
+    }
+
+    /// Records that no response reaches the client anymore. It will retry its requests on another
+    /// connection, so those behind [Overlap#DUPLICABLE_MAX] duplicable ones are dropped.
+    void onClosed() {
+        isClosed = true;
     }
 
     void startWaiting() {
         while (!isStarting && current == null && hasWaiting() && mayStart.getAsBoolean()) {
             if (!mayOverlap(waiting.getFirst())) {
                 hasBlocked = true;
+                if (isClosed && inDoubt >= Overlap.DUPLICABLE_MAX) {
+                    dropWaiting();
+                }
                 return;
             }
             PendingResponse next = takeWaiting();

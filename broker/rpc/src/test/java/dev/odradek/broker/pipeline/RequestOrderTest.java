@@ -32,8 +32,11 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Checks in virtual time when requests start. Each request is pending until the test completes it.
 class RequestOrderTest {
@@ -136,6 +139,22 @@ class RequestOrderTest {
         assertThat(pipeline.admits(large)).isTrue();
         send(Apis.JOIN_GROUP, new JoinGroupRequest());
         assertThat(pipeline.admits(large)).isFalse();
+    }
+
+    /// A producer that gives up on a stalled connection retries all its requests on the next one.
+    @ParameterizedTest
+    @CsvSource({"-1, 5", "1, 5", "0, 20"})
+    void closedConnectionAppendsAtMostFiveRequestsThatMayBeRetried(int acks, int appended) {
+        for (int i = 0; i < 20; i++) {
+            if (i == 10) {
+                onLoop(pipeline::onClosed);
+                IntStream.range(0, started.size()).forEach(this::complete);
+            }
+            send(Apis.PRODUCE, produce(acks));
+        }
+
+        assertThat(started).hasSize(appended);
+        assertThat(pipeline.isWaiting()).isEqualTo(acks == 0);
     }
 
     @Test
