@@ -17,6 +17,8 @@ import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.MessageReader;
+import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
@@ -39,6 +41,8 @@ import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import dev.odradek.wire.message.OffsetFetchResponse;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import dev.odradek.wire.message.SyncGroupRequest;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -665,7 +669,14 @@ class GroupCoordinatorTest {
                 .isEqualTo(
                         "SubscribedTopicRegex `(` is not a valid regular expression: missing"
                                 + " closing ).");
-        assertThat(expensive.errorMessage()).contains("too expensive").hasSizeLessThan(2_000);
+        ByteBuf encoded = Unpooled.buffer();
+        expensive.write(new MessageWriter(encoded), (short) 1);
+        assertThat(
+                        Apis.CONSUMER_GROUP_HEARTBEAT
+                                .readResponse(new MessageReader(encoded), (short) 1)
+                                .errorMessage())
+                .contains("too expensive")
+                .hasSizeLessThan(Short.MAX_VALUE);
         assertThat(logOf("g").logEndOffset()).isZero();
     }
 

@@ -1,6 +1,5 @@
 package dev.odradek.broker.request.group;
 
-import dev.odradek.base.text.LogText;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.PatternSearches;
 import dev.odradek.broker.coordinator.PatternSearches.Aborted;
@@ -86,12 +85,11 @@ public final class ConsumerGroupHeartbeatHandler
                 });
     }
 
-    /// A long expression is shortened, because the message could not hold it.
     private static ConsumerGroupHeartbeatResponse invalid(String regex, String reason) {
         return error(ErrorCode.INVALID_REGULAR_EXPRESSION)
                 .errorMessage(
                         "SubscribedTopicRegex `%s` is not a valid regular expression: %s."
-                                .formatted(LogText.line(regex), reason));
+                                .formatted(regex, reason));
     }
 
     private static ConsumerGroupHeartbeatResponse error(ErrorCode error) {
