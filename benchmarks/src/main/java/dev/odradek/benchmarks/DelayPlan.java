@@ -4,6 +4,7 @@ import dev.odradek.benchmarks.result.Goal;
 import dev.odradek.benchmarks.work.DelayedCatchUp;
 import dev.odradek.benchmarks.work.DelayedCluster;
 import dev.odradek.benchmarks.work.DelayedLatency;
+import dev.odradek.benchmarks.work.DelayedProducer;
 import dev.odradek.benchmarks.work.DelayedThroughput;
 import dev.odradek.benchmarks.work.Stage;
 import java.time.Duration;
@@ -22,6 +23,7 @@ final class DelayPlan {
                                 new DelayedLatency(Duration.ofMillis(1)),
                                 new DelayedLatency(Duration.ofMillis(10)),
                                 new DelayedLatency(Duration.ofMillis(60)),
+                                new DelayedProducer(Duration.ofMillis(10)),
                                 new DelayedThroughput(Duration.ofMillis(60)),
                                 new DelayedThroughput(Duration.ofMillis(10)),
                                 new DelayedThroughput(Duration.ofMillis(1)),
