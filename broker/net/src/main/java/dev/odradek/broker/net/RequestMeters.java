@@ -34,8 +34,7 @@ public final class RequestMeters {
     public enum Value {
         /// The size of the frame, excluding its length prefix.
         REQUEST_BYTES,
-        /// The time that a received request waits for earlier requests, and for reading to resume
-        /// on the connection.
+        /// The time that a received request waits for earlier appends and for its event loop.
         REQUEST_QUEUE_TIME,
         /// The time that the handler runs on the event loop.
         LOCAL_TIME,

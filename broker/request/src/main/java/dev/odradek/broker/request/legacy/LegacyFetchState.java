@@ -12,7 +12,7 @@ package dev.odradek.broker.request.legacy;
 ///
 /// Any state also leads to Completed if the connection closes, the node stops or a step fails.
 sealed interface LegacyFetchState {
-    /// Waits for the connection's earlier responses to be written, and then for its event loop.
+    /// Waits for the connection's event loop.
     record Starting() implements LegacyFetchState {}
 
     /// Waits for the handler of the current Fetch versions to return batches.
