@@ -9,12 +9,21 @@ import com.google.re2j.PatternSyntaxException;
 /// A compilation may still take about a second, and a match takes up to [#size] steps for each
 /// character. So neither may run on an event loop or a coordinator's queue for a client's pattern.
 /// [MeteredText] can interrupt a match.
+///
+/// RE2/J recurses over nested parts, and over consecutive parts that can match the empty string.
+/// Whether that fits a thread's stack depends on the JIT: even `.{0,1000}` can take 800 KB. A call
+/// that overflows is therefore repeated on a stack that fits, so that every node has one result.
 public final class LinearPattern {
     /// A pattern of this size takes about 15 MB while it is used.
     private static final int INSTRUCTIONS_MAX = 250_000;
 
     /// Allows a list of topics of the 32 KB that a request can carry.
     private static final int COMPILE_MICROS_MAX = 1_000_000;
+
+    /// RE2/J needs at most one frame for each instruction. The largest frames take 400 bytes.
+    private static final int STACK_BYTES_PER_INSTRUCTION = 1024;
+
+    private static final int STACK_BYTES_MIN = 1 << 20;
 
     /// Thrown for a pattern that is invalid or too expensive.
     public static final class RejectedException extends RuntimeException {
@@ -51,13 +60,20 @@ public final class LinearPattern {
             throw new RejectedException(
                     "too expensive to compile; shorten it, or use fewer Unicode classes and ranges");
         }
+        int flags = ignoresCase ? Pattern.CASE_INSENSITIVE : 0;
         try {
-            return new LinearPattern(
-                    Pattern.compile(regex, ignoresCase ? Pattern.CASE_INSENSITIVE : 0));
+            return compileOnThisStack(regex, flags);
+        } catch (StackOverflowError _) {
+            return LargeStack.call(
+                    stackBytes(cost.instructions()), () -> compileOnThisStack(regex, flags));
+        }
+    }
+
+    private static LinearPattern compileOnThisStack(String regex, int flags) {
+        try {
+            return new LinearPattern(Pattern.compile(regex, flags));
         } catch (PatternSyntaxException e) {
             throw new RejectedException(e.getDescription());
-        } catch (StackOverflowError _) {
-            throw new RejectedException("groups are nested too deeply");
         }
     }
 
@@ -72,25 +88,28 @@ public final class LinearPattern {
     }
 
     /// Whether the whole text matches.
-    ///
-    /// @throws RejectedException if the pattern needs more than the thread's stack
     public boolean matches(CharSequence text) {
         return run(text, true);
     }
 
     /// Whether a part of the text matches.
-    ///
-    /// @throws RejectedException if the pattern needs more than the thread's stack
     public boolean isFoundIn(CharSequence text) {
         return run(text, false);
     }
 
     private boolean run(CharSequence text, boolean isWhole) {
         try {
-            return isWhole ? pattern.matcher(text).matches() : pattern.matcher(text).find();
+            return runOnThisStack(text, isWhole);
         } catch (StackOverflowError _) {
-            // RE2/J recurses over consecutive parts that can match the empty string.
-            throw new RejectedException("too many optional parts or alternatives");
+            return LargeStack.call(stackBytes(size()), () -> runOnThisStack(text, isWhole));
         }
+    }
+
+    private boolean runOnThisStack(CharSequence text, boolean isWhole) {
+        return isWhole ? pattern.matcher(text).matches() : pattern.matcher(text).find();
+    }
+
+    private static long stackBytes(double instructions) {
+        return STACK_BYTES_MIN + STACK_BYTES_PER_INSTRUCTION * (long) instructions;
     }
 }

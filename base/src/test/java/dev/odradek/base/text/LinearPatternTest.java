@@ -8,6 +8,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,8 +34,7 @@ class LinearPatternTest {
                         expensive),
                 argumentSet("folded ranges", "(?i)" + "[B-\\x{1E942}]".repeat(2_000), expensive),
                 argumentSet("literal folded ranges", "(?si)" + "[B-\uFF3A]".repeat(999), expensive),
-                argumentSet("a long literal", "a".repeat(100_000), expensive),
-                argumentSet("deep nesting", "a" + "*(?i)".repeat(6_000), "nested too deeply"));
+                argumentSet("a long literal", "a".repeat(100_000), expensive));
     }
 
     @ParameterizedTest
@@ -68,13 +68,36 @@ class LinearPatternTest {
         assertThat(matches("(?i)orders-[a-z\\x{80}-\\x{FFFF}]+", "ORDERS-\u1C80")).isTrue();
     }
 
-    @Test
-    void rejectsMatchThatOverflowsTheStack() {
-        LinearPattern pattern = LinearPattern.compile("(?:(?:a?){1000}){30}");
+    static List<Arguments> deeplyRecursivePatterns() {
+        return List.of(
+                argumentSet("a large count", ".{0,1000}"),
+                argumentSet("nested loops", "a" + "*(?i)".repeat(6_000)),
+                argumentSet("nested groups", "(".repeat(10_000) + "a" + ")?".repeat(10_000)),
+                argumentSet("optional parts", "(?:(?:a?){1000}){30}"),
+                argumentSet("the most assertions", "(?:^{1000}){240}a"));
+    }
 
-        assertThatThrownBy(() -> pattern.matches("a"))
-                .isInstanceOf(LinearPattern.RejectedException.class)
-                .hasMessageContaining("too many optional parts");
+    @ParameterizedTest
+    @MethodSource("deeplyRecursivePatterns")
+    void resultDoesNotDependOnTheStack(String regex) {
+        LinearPattern pattern = onSmallStack(() -> LinearPattern.compile(regex));
+
+        assertThat(onSmallStack(() -> pattern.matches("a"))).isTrue();
+        assertThat(onSmallStack(() -> pattern.matches("\n"))).isFalse();
+        assertThat(onSmallStack(() -> pattern.isFoundIn("a\n"))).isTrue();
+    }
+
+    @Test
+    void meteredTextInterruptsMatchThatOverflowsTheStack() {
+        var text =
+                new MeteredText(() -> {
+                    throw new IllegalStateException("interrupted");
+                });
+        LinearPattern pattern = LinearPattern.compile("(?:^{1000}){240}a*");
+
+        assertThatThrownBy(() -> onSmallStack(() -> pattern.matches(text.of("a".repeat(1_000)))))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessage("interrupted");
     }
 
     @Test
@@ -117,6 +140,11 @@ class LinearPatternTest {
             }
         }
         assertThat(valid).isGreaterThan(10_000);
+    }
+
+    /// The stack is below a quarter of the default size, or glibc could reuse one of that size.
+    private static <T> T onSmallStack(Supplier<T> call) {
+        return LargeStack.call(200 << 10, call);
     }
 
     private static boolean matches(String regex, String text) {

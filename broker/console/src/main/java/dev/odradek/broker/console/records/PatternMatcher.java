@@ -30,7 +30,7 @@ final class PatternMatcher implements ByteMatcher {
         try {
             this.pattern = LinearPattern.compile(regex, !matchesCase);
         } catch (LinearPattern.RejectedException e) {
-            throw rejection(e);
+            throw ConsoleException.badRequest("The RE2 pattern was rejected: " + e.reason());
         }
         this.deadline = deadline;
         this.required =
@@ -39,7 +39,7 @@ final class PatternMatcher implements ByteMatcher {
                         .toList();
     }
 
-    /// @throws ConsoleException if the deadline has passed, or the pattern is too expensive
+    /// @throws ConsoleException if the deadline has passed
     @Override
     @SuppressWarnings({"ByteBufferBackingArray", "ReferenceEquality"}) // `source` wraps an array
     public boolean isFoundIn(byte[] bytes, int from, int until) {
@@ -54,11 +54,7 @@ final class PatternMatcher implements ByteMatcher {
         }
         decoder.reset().decode(source.limit(until).position(from), chars.clear(), true);
         chars.flip();
-        try {
-            return pattern.isFoundIn(text.of(chars));
-        } catch (LinearPattern.RejectedException e) {
-            throw rejection(e);
-        }
+        return pattern.isFoundIn(text.of(chars));
     }
 
     private boolean mayMatch(byte[] bytes, int from, int until) {
@@ -75,9 +71,5 @@ final class PatternMatcher implements ByteMatcher {
             throw ConsoleException.badRequest(
                     "The pattern takes too long on these records; simplify it");
         }
-    }
-
-    private static ConsoleException rejection(LinearPattern.RejectedException cause) {
-        return ConsoleException.badRequest("The RE2 pattern was rejected: " + cause.reason());
     }
 }

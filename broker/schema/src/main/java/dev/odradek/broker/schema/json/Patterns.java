@@ -83,13 +83,10 @@ final class Patterns {
                                 2L * regex.length()
                                         + compiled.widthPerChar() * (text.length() + 1));
         steps.take(1 + (text.length() + 1L) * width / INSTRUCTIONS_PER_STEP);
-        try {
-            return pattern == null
-                    ? Result.UNKNOWN
-                    : pattern.isFoundIn(text) ? Result.FOUND : Result.NOT_FOUND;
-        } catch (LinearPattern.RejectedException _) {
+        if (pattern == null) {
             return Result.UNKNOWN;
         }
+        return pattern.isFoundIn(text) ? Result.FOUND : Result.NOT_FOUND;
     }
 
     private static Compiled payFor(String regex, Steps steps) {
