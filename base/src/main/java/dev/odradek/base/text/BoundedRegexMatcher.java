@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /// Matches regular expressions with a budget of character reads that is shared by all inputs,
 /// because some expressions would otherwise backtrack almost forever.
-public final class BoundedRegexMatcher implements CharSequence {
+public final class BoundedRegexMatcher {
     private static final long BASE_READ_BUDGET = 1_000_000;
 
     /// The extra budget per input character, so that many inputs do not exhaust the budget of a
@@ -23,8 +23,8 @@ public final class BoundedRegexMatcher implements CharSequence {
         }
     }
 
-    private String text = "";
-    private long readsLeft = BASE_READ_BUDGET;
+    private final MeteredText text = new MeteredText(this::checkBudget);
+    private long readBudget = BASE_READ_BUDGET;
 
     /// Compiles an expression for [#matches]. For one that is a single literal, the JDK prepares a
     /// search in quadratic time, which takes seconds at 32 KB. An anchor prevents that.
@@ -36,31 +36,15 @@ public final class BoundedRegexMatcher implements CharSequence {
 
     /// @throws BudgetExceededException if matching exhausts the budget
     public boolean matches(Pattern pattern, String next) {
-        text = next;
-        readsLeft += READS_PER_CHARACTER * next.length();
-        return pattern.matcher(this).matches();
+        readBudget += READS_PER_CHARACTER * next.length();
+        boolean isMatch = pattern.matcher(text.of(next)).matches();
+        checkBudget();
+        return isMatch;
     }
 
-    @Override
-    public int length() {
-        return text.length();
-    }
-
-    @Override
-    public char charAt(int index) {
-        if (--readsLeft < 0) {
+    private void checkBudget() {
+        if (text.reads() > readBudget) {
             throw new BudgetExceededException();
         }
-        return text.charAt(index);
-    }
-
-    @Override
-    public CharSequence subSequence(int start, int end) {
-        return text.subSequence(start, end);
-    }
-
-    @Override
-    public String toString() {
-        return text;
     }
 }

@@ -9,7 +9,7 @@ public final class MeteredText implements CharSequence {
 
     private final Runnable check;
     private CharSequence text = "";
-    private int reads;
+    private long reads;
 
     public MeteredText(Runnable check) {
         this.check = check;
@@ -19,6 +19,11 @@ public final class MeteredText implements CharSequence {
     public MeteredText of(CharSequence next) {
         text = next;
         return this;
+    }
+
+    /// Returns the number of characters that have been read from all texts.
+    long reads() {
+        return reads;
     }
 
     @Override
