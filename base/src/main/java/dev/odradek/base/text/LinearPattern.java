@@ -17,9 +17,6 @@ public final class LinearPattern {
     /// A pattern of this size takes about 15 MB while it is used.
     private static final int INSTRUCTIONS_MAX = 250_000;
 
-    /// Allows a list of topics of the 32 KB that a request can carry.
-    private static final int COMPILE_MICROS_MAX = 1_000_000;
-
     /// RE2/J needs at most one frame for each instruction. The largest frames take 400 bytes.
     private static final int STACK_BYTES_PER_INSTRUCTION = 1024;
 
@@ -47,39 +44,34 @@ public final class LinearPattern {
 
     /// @throws RejectedException if the expression is invalid or too expensive
     public static LinearPattern compile(String regex) {
-        return compile(regex, false);
+        return compile(PatternCost.of(regex));
     }
 
+    /// Compiles the expression of an estimate.
+    ///
     /// @throws RejectedException if the expression is invalid or too expensive
-    public static LinearPattern compile(String regex, boolean ignoresCase) {
-        PatternCost cost = PatternCost.of(regex, ignoresCase);
+    public static LinearPattern compile(PatternCost cost) {
         if (cost.instructions() > INSTRUCTIONS_MAX) {
             throw new RejectedException("too many repetitions; use * or + instead of counts");
         }
-        if (cost.micros() > COMPILE_MICROS_MAX) {
+        if (cost.isTooSlow()) {
             throw new RejectedException(
                     "too expensive to compile; shorten it, or use fewer Unicode classes and ranges");
         }
-        int flags = ignoresCase ? Pattern.CASE_INSENSITIVE : 0;
         try {
-            return compileOnThisStack(regex, flags);
+            return compileOnThisStack(cost);
         } catch (StackOverflowError _) {
-            return LargeStack.call(
-                    stackBytes(cost.instructions()), () -> compileOnThisStack(regex, flags));
+            return LargeStack.call(stackBytes(cost.instructions()), () -> compileOnThisStack(cost));
         }
     }
 
-    private static LinearPattern compileOnThisStack(String regex, int flags) {
+    private static LinearPattern compileOnThisStack(PatternCost cost) {
+        int flags = cost.ignoresCase() ? Pattern.CASE_INSENSITIVE : 0;
         try {
-            return new LinearPattern(Pattern.compile(regex, flags));
+            return new LinearPattern(Pattern.compile(cost.regex(), flags));
         } catch (PatternSyntaxException e) {
             throw new RejectedException(e.getDescription());
         }
-    }
-
-    /// Estimates the time that [#compile(String)] would take, in microseconds.
-    public static double compileCost(String regex) {
-        return PatternCost.of(regex, false).micros();
     }
 
     /// Returns the number of instructions. Each takes about 60 bytes during a match.

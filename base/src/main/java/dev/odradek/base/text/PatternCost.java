@@ -4,15 +4,15 @@ import java.util.ArrayDeque;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Estimates what RE2/J needs to compile a regular expression. A compilation cannot be interrupted,
-/// and some expressions of a few kilobytes take minutes or exhaust the heap.
+/// Estimates what RE2/J needs to compile and match a regular expression. A compilation cannot be
+/// interrupted, and some expressions of a few kilobytes take minutes or exhaust the heap.
 ///
 /// The estimate takes linear time, and errs on the high side. The constants were measured with
 /// RE2/J 1.9 on the slowest expressions known, which `LinearPatternTest` lists.
-///
-/// @param instructions an upper bound for the size of the compiled pattern
-/// @param micros the approximate time of the compilation, in microseconds
-record PatternCost(double instructions, double micros) {
+public final class PatternCost {
+    /// Allows a list of topics of the 32 KB that a request can carry.
+    private static final int MICROS_MAX = 1_000_000;
+
     private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
 
     /// The end of a range that may span most of Unicode.
@@ -35,20 +35,72 @@ record PatternCost(double instructions, double micros) {
 
     private static final int INSTRUCTIONS_PER_MICRO = 5;
 
-    static PatternCost of(String regex, boolean ignoresCase) {
-        double instructions = new InstructionCounter(regex).count();
-        long classes = UNICODE_CLASS.matcher(regex).results().count();
+    private final String regex;
+    private final boolean ignoresCase;
+    private final double instructions;
+    private final double micros;
+    private final long widthPerChar;
+
+    private PatternCost(String regex, boolean ignoresCase) {
+        var counter = new InstructionCounter(regex);
+        long classes = unicodeClasses(regex);
         long folded =
                 ignoresCase || IGNORES_CASE.matcher(regex).find()
                         ? WIDE_RANGE.matcher(regex).results().count()
                         : 0;
         double length = regex.length();
-        return new PatternCost(
-                instructions,
+        this.regex = regex;
+        this.ignoresCase = ignoresCase;
+        this.instructions = counter.count();
+        this.micros =
                 length * (length + RANGES_PER_TABLE * (classes + folded)) / COPIES_PER_MICRO
                         + UNICODE_CLASS_MICROS * classes
                         + FOLDED_RANGE_MICROS * folded
-                        + instructions / INSTRUCTIONS_PER_MICRO);
+                        + instructions / INSTRUCTIONS_PER_MICRO;
+        this.widthPerChar =
+                counter.hasCountedGroup ? (long) instructions : counter.countedCharacters;
+    }
+
+    public static PatternCost of(String regex) {
+        return of(regex, false);
+    }
+
+    public static PatternCost of(String regex, boolean ignoresCase) {
+        return new PatternCost(regex, ignoresCase);
+    }
+
+    /// Counts the classes such as `\pL`, each of which gets its own table of ranges.
+    public static long unicodeClasses(String regex) {
+        return UNICODE_CLASS.matcher(regex).results().count();
+    }
+
+    String regex() {
+        return regex;
+    }
+
+    boolean ignoresCase() {
+        return ignoresCase;
+    }
+
+    /// Returns an upper bound for the size of the compiled pattern.
+    public double instructions() {
+        return instructions;
+    }
+
+    /// Returns the approximate time of the compilation, in microseconds.
+    public double micros() {
+        return micros;
+    }
+
+    /// Whether [LinearPattern] rejects the expression for the time of its compilation.
+    public boolean isTooSlow() {
+        return micros > MICROS_MAX;
+    }
+
+    /// Returns how many of the copies that counts create can become active with each character of a
+    /// text. A match takes time for each active instruction at each character.
+    public long widthPerChar() {
+        return widthPerChar;
     }
 
     /// Counts the instructions of an expression, in which RE2/J expands `x{n}` to `n` copies of
@@ -62,6 +114,7 @@ record PatternCost(double instructions, double micros) {
         private static final Pattern FLAGS = Pattern.compile("\\(\\?[imsU-]*+\\)");
         private static final Pattern GROUP_START =
                 Pattern.compile("\\((?:\\?[imsU-]*+:|\\?P?<\\w*+>)?");
+        private static final Pattern ASSERTION = Pattern.compile("[$^]|\\\\[bBAz]");
         private static final Pattern QUOTATION = Pattern.compile("(?s)\\\\Q(.*?)(?:\\\\E|\\z)");
 
         /// A member of a character class that cannot start a range.
@@ -85,6 +138,16 @@ record PatternCost(double instructions, double micros) {
         /// The instructions of the part to which a repetition would apply.
         private double last;
 
+        /// The position of the previous token if it matches exactly one character, or else -1.
+        private int characterAt = -1;
+
+        /// The counts after a single character or class, each of which activates one more copy with
+        /// each character. That excludes `^[a-z]{1,255}`, which starts only once.
+        private long countedCharacters;
+
+        /// Whether a count follows a part that may match the empty string, or contain other counts.
+        private boolean hasCountedGroup;
+
         InstructionCounter(String regex) {
             this.regex = regex;
             this.token = COUNT.matcher(regex);
@@ -98,6 +161,9 @@ record PatternCost(double instructions, double micros) {
         }
 
         private void readToken() {
+            int start = position;
+            int operandAt = characterAt;
+            characterAt = -1;
             if (skip(FLAGS)) {
                 return;
             }
@@ -119,11 +185,19 @@ record PatternCost(double instructions, double micros) {
                 int most = token.group(2) == null ? required : Integer.parseInt(token.group(2));
                 int optional = Math.max(0, most - required);
                 replaceLast(Math.max(1, required + optional) * last + optional + OVERHEAD);
+                if (operandAt < 0) {
+                    hasCountedGroup = true;
+                } else if (operandAt != 1 || !regex.startsWith("^")) {
+                    countedCharacters++;
+                }
             } else if (skip(QUOTATION)) {
                 token.group(1).chars().forEach(_ -> add(1));
+            } else if (skip(ASSERTION)) {
+                add(1);
             } else {
                 skipAtom();
                 add(1);
+                characterAt = start;
             }
         }
 

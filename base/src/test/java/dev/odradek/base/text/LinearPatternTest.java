@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The timeout only turns a compilation that never returns into a failure.
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -50,7 +52,7 @@ class LinearPatternTest {
         String regex = "[B-\\x{1E942}]".repeat(500);
 
         assertThat(LinearPattern.compile(regex).matches("B".repeat(500))).isTrue();
-        assertThatThrownBy(() -> LinearPattern.compile(regex, true))
+        assertThatThrownBy(() -> LinearPattern.compile(PatternCost.of(regex, true)))
                 .hasMessageContaining("too expensive");
     }
 
@@ -113,6 +115,19 @@ class LinearPatternTest {
                 .hasMessage("interrupted");
     }
 
+    @ParameterizedTest
+    @CsvSource({"a+b*, 0", "^[a-z]{9}, 0", "[a-z]{9}, 1", "^.{9}x{9}\\d{9}, 2", "\\x{41}[{1}], 0"})
+    void eachCountedCharacterWidensAMatchUnlessItIsAnchored(String regex, long widthPerChar) {
+        assertThat(PatternCost.of(regex).widthPerChar()).isEqualTo(widthPerChar);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"^(a?){9}", "^{9}", "\\b{9}", "a?(?i){9}", "a?\\Q\\E{9}"})
+    void countedGroupMayActivateAllInstructionsAtOnce(String regex) {
+        assertThat(PatternCost.of(regex).widthPerChar())
+                .isGreaterThanOrEqualTo(LinearPattern.compile(regex).size());
+    }
+
     @Test
     void estimateBoundsTheSizeOfEveryValidPattern() {
         String[] parts =
@@ -130,13 +145,13 @@ class LinearPatternTest {
                     .forEach(part -> regex.append(parts[part]));
             try {
                 int size = Pattern.compile(regex.toString()).programSize();
-                assertThat(PatternCost.of(regex.toString(), false).instructions())
+                assertThat(PatternCost.of(regex.toString()).instructions())
                         .as("%s", regex)
                         .isGreaterThanOrEqualTo(size);
                 valid++;
             } catch (PatternSyntaxException _) {
                 // The estimate must still not fail.
-                assertThat(LinearPattern.compileCost(regex.toString())).isFinite();
+                assertThat(PatternCost.of(regex.toString()).micros()).isFinite();
             }
         }
         assertThat(valid).isGreaterThan(10_000);

@@ -6,6 +6,7 @@ import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.text.LinearPattern;
 import dev.odradek.base.text.MeteredText;
+import dev.odradek.base.text.PatternCost;
 import dev.odradek.base.time.Clock;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -95,6 +96,9 @@ public final class PatternSearches implements AutoCloseable {
         private final Consumer<Result> onResult;
         private final Set<String> found = new HashSet<>();
 
+        /// Null before the first turn, because the estimate is too slow for the caller's thread.
+        private @Nullable PatternCost cost;
+
         /// The name whose match was interrupted, if any.
         private @Nullable String pending;
 
@@ -129,11 +133,14 @@ public final class PatternSearches implements AutoCloseable {
         /// @return null if the search needs another turn
         private @Nullable Result advance() {
             try {
-                if (!isSlow && LinearPattern.compileCost(regex) * 1_000 > TURN_NANOS) {
+                if (cost == null) {
+                    cost = PatternCost.of(regex);
+                }
+                if (!isSlow && cost.micros() * 1_000 > TURN_NANOS) {
                     isSlow = true;
                     return null;
                 }
-                LinearPattern pattern = LinearPattern.compile(regex);
+                LinearPattern pattern = LinearPattern.compile(cost);
                 if (!isSlow && pattern.size() > SHARED_INSTRUCTIONS_MAX) {
                     isSlow = true;
                     return null;

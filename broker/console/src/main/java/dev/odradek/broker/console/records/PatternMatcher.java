@@ -2,6 +2,7 @@ package dev.odradek.broker.console.records;
 
 import dev.odradek.base.text.LinearPattern;
 import dev.odradek.base.text.MeteredText;
+import dev.odradek.base.text.PatternCost;
 import dev.odradek.broker.console.json.ConsoleException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -28,7 +29,7 @@ final class PatternMatcher implements ByteMatcher {
     /// @throws ConsoleException if the pattern is invalid or too expensive
     PatternMatcher(String regex, boolean matchesCase, Deadline deadline) {
         try {
-            this.pattern = LinearPattern.compile(regex, !matchesCase);
+            this.pattern = LinearPattern.compile(PatternCost.of(regex, !matchesCase));
         } catch (LinearPattern.RejectedException e) {
             throw ConsoleException.badRequest("The RE2 pattern was rejected: " + e.reason());
         }

@@ -2,10 +2,10 @@ package dev.odradek.broker.schema.json;
 
 import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.text.LinearPattern;
+import dev.odradek.base.text.PatternCost;
 import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.Steps;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The regular expressions of schemas. They run in linear time, so one with lookaround or
@@ -23,20 +23,8 @@ final class Patterns {
     /// Each `\p{L}` has its own table of ranges.
     private static final int UNICODE_CLASS_SIZE = 60;
 
-    private static final int COMPILE_MICROS_MAX = 1_000_000;
     private static final int STEPS_PER_MICRO = 4;
     private static final int INSTRUCTIONS_PER_STEP = 16;
-
-    private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
-    private static final Pattern COUNT = Pattern.compile("\\{\\d");
-
-    /// A count after a part that may match the empty string, or contain other counts.
-    private static final Pattern COUNT_OF_GROUP = Pattern.compile("(?:[)$^]|\\\\[bBAzE])\\{\\d");
-
-    /// A counted class at the start of the text, as in `^[a-z]{1,255}$`.
-    private static final Pattern LEADING_COUNT =
-            Pattern.compile(
-                    "\\^(?:\\[(?:[^]\\[\\\\]|\\\\.)++]|\\\\[dDsSwW]|\\\\p\\{\\w++}|\\.)\\{\\d");
 
     private static final int HEX_DIGITS = 4;
 
@@ -101,24 +89,24 @@ final class Patterns {
     }
 
     private static Compiled compile(String regex) {
-        long tablesSize = UNICODE_CLASS_SIZE * UNICODE_CLASS.matcher(regex).results().count();
+        long tablesSize = UNICODE_CLASS_SIZE * PatternCost.unicodeClasses(regex);
         if (regex.length() + tablesSize > SIZE_MAX) {
             return unevaluable(regex, JsonCost.ofText(regex));
         }
         String translated = translate(regex);
-        double micros = LinearPattern.compileCost(translated);
+        PatternCost cost = PatternCost.of(translated);
         // The estimate itself takes about a step for each character.
         long steps = translated.length();
-        if (micros > COMPILE_MICROS_MAX) {
+        if (cost.isTooSlow()) {
             return unevaluable(regex, steps);
         }
-        steps += (long) (STEPS_PER_MICRO * micros);
+        steps += (long) (STEPS_PER_MICRO * cost.micros());
         try {
-            var pattern = LinearPattern.compile(translated);
+            var pattern = LinearPattern.compile(cost);
             long size = pattern.size() + tablesSize;
             return size > SIZE_MAX
                     ? unevaluable(regex, steps)
-                    : new Compiled(pattern, ENTRY_SIZE + size, steps, widthPerChar(regex));
+                    : new Compiled(pattern, ENTRY_SIZE + size, steps, cost.widthPerChar());
         } catch (LinearPattern.RejectedException _) {
             return unevaluable(regex, steps);
         }
@@ -126,17 +114,6 @@ final class Patterns {
 
     private static Compiled unevaluable(String regex, long steps) {
         return new Compiled(null, ENTRY_SIZE + 2L * regex.length() / SIZE_BYTES, steps, 0);
-    }
-
-    /// A match takes time for each active instruction at each character. Most of a large pattern
-    /// are the copies that counts create. One more copy of a counted class can become active with
-    /// each character, unless it can only start at the beginning of the text.
-    private static long widthPerChar(String regex) {
-        if (COUNT_OF_GROUP.matcher(regex).find()) {
-            return SIZE_MAX;
-        }
-        return COUNT.matcher(regex).results().count()
-                - (LEADING_COUNT.matcher(regex).lookingAt() ? 1 : 0);
     }
 
     /// Rewrites the escapes of ECMA-262 that RE2 lacks, or defines for ASCII only.
