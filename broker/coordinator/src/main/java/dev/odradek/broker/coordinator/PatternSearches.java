@@ -79,6 +79,11 @@ public final class PatternSearches implements AutoCloseable {
         slowWorker.close(WorkerPool.CLOSE_TIMEOUT_MS);
     }
 
+    private static boolean fitsSharedTurn(PatternCost cost) {
+        return cost.micros() * 1_000 <= TURN_NANOS
+                && cost.instructions() <= SHARED_INSTRUCTIONS_MAX;
+    }
+
     /// Interrupts a match.
     private static final class OverrunException extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -136,16 +141,11 @@ public final class PatternSearches implements AutoCloseable {
                 if (cost == null) {
                     cost = PatternCost.of(regex);
                 }
-                if (!isSlow && cost.micros() * 1_000 > TURN_NANOS) {
+                if (!isSlow && !fitsSharedTurn(cost)) {
                     isSlow = true;
                     return null;
                 }
-                LinearPattern pattern = LinearPattern.compile(cost);
-                if (!isSlow && pattern.size() > SHARED_INSTRUCTIONS_MAX) {
-                    isSlow = true;
-                    return null;
-                }
-                return matchUntilEndOfTurn(pattern) ? new Found(found) : null;
+                return matchUntilEndOfTurn(LinearPattern.compile(cost)) ? new Found(found) : null;
             } catch (OverrunException _) {
                 isSlow = true;
                 return null;
