@@ -23,32 +23,37 @@ final class EnumKeyword extends BaseKeywordValidator {
     private final boolean allowsContainers;
     private final String listed;
 
-    /// @param type ENUM or CONST
-    EnumKeyword(
+    /// @param text the allowed values as an error lists them
+    private EnumKeyword(
             KeywordType type,
+            List<JsonNode> values,
+            String text,
             SchemaLocation location,
             JsonNode rule,
             Schema parent,
             SchemaContext context) {
         super(type, rule, location, parent, context);
-        String all;
-        if (type == KeywordType.CONST) {
-            this.allowed = JsonTrees.identities(List.of(rule));
-            all = rule.isValueNode() ? rule.asText() : rule.toString();
-        } else {
-            this.allowed =
-                    rule.isArray() ? JsonTrees.identities(rule.valueStream().toList()) : Set.of();
-            all =
-                    rule.valueStream()
-                            .limit(LISTED_CHARS_MAX)
-                            .map(JsonNode::toString)
-                            .collect(Collectors.joining(", ", "[", "]"));
-        }
-        this.allowsContainers =
-                type == KeywordType.CONST
-                        ? rule.isContainerNode()
-                        : rule.valueStream().anyMatch(JsonNode::isContainerNode);
-        this.listed = all.substring(0, Math.min(all.length(), LISTED_CHARS_MAX));
+        this.allowed = JsonTrees.identities(values);
+        this.allowsContainers = values.stream().anyMatch(JsonNode::isContainerNode);
+        this.listed = text.substring(0, Math.min(text.length(), LISTED_CHARS_MAX));
+    }
+
+    static EnumKeyword ofEnum(
+            SchemaLocation location, JsonNode rule, Schema parent, SchemaContext context) {
+        List<JsonNode> values = rule.isArray() ? rule.valueStream().toList() : List.of();
+        String text =
+                rule.valueStream()
+                        .limit(LISTED_CHARS_MAX)
+                        .map(JsonNode::toString)
+                        .collect(Collectors.joining(", ", "[", "]"));
+        return new EnumKeyword(KeywordType.ENUM, values, text, location, rule, parent, context);
+    }
+
+    static EnumKeyword ofConst(
+            SchemaLocation location, JsonNode rule, Schema parent, SchemaContext context) {
+        String text = rule.isValueNode() ? rule.asText() : rule.toString();
+        return new EnumKeyword(
+                KeywordType.CONST, List.of(rule), text, location, rule, parent, context);
     }
 
     private boolean isAllowed(JsonNode value, Evaluation evaluation) {

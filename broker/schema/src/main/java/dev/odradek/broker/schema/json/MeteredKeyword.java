@@ -9,7 +9,6 @@ import com.networknt.schema.Specification;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.keyword.AnnotationKeyword;
 import com.networknt.schema.keyword.Keyword;
-import com.networknt.schema.keyword.KeywordType;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.keyword.NonValidationKeyword;
 import com.networknt.schema.path.NodePath;
@@ -55,10 +54,8 @@ record MeteredKeyword(Keyword keyword) implements Keyword {
         Evaluation.current().onLoad(partsOf(location, rule));
         KeywordValidator validator =
                 switch (getValue()) {
-                    case "enum" ->
-                            new EnumKeyword(KeywordType.ENUM, location, rule, parent, context);
-                    case "const" ->
-                            new EnumKeyword(KeywordType.CONST, location, rule, parent, context);
+                    case "enum" -> EnumKeyword.ofEnum(location, rule, parent, context);
+                    case "const" -> EnumKeyword.ofConst(location, rule, parent, context);
                     case "uniqueItems" -> new UniqueItemsKeyword(location, rule, parent, context);
                     // For any other type, the library only checks the spelling of its name, with
                     // an expression that takes exponential time.
