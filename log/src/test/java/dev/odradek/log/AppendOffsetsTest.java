@@ -4,7 +4,6 @@ import static dev.odradek.log.Batches.batch;
 import static dev.odradek.log.SimulatedLog.BATCH_BYTES;
 import static dev.odradek.log.SimulatedLog.batchAt;
 import static dev.odradek.log.SimulatedLog.batches;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -18,12 +17,11 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.RecordBatchBuilder;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -260,9 +258,7 @@ final class AppendOffsetsTest {
                     timestampMs,
                     null,
                     new byte[1],
-                    List.of(
-                            new RecordHeader("first", null),
-                            new RecordHeader(key, value.getBytes(UTF_8))));
+                    new EncodedHeaders().addBytes("first", null).add(key, value));
             builder.finish();
         }
         return target;

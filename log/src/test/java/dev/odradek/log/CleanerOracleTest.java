@@ -11,8 +11,8 @@ import dev.odradek.log.segment.SegmentConfig;
 import dev.odradek.sim.Seeds;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.RecordBatchBuilder;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -139,12 +139,11 @@ final class CleanerOracleTest {
                     : "v".repeat(random.nextInt(90)).getBytes(StandardCharsets.UTF_8);
         }
 
-        private List<RecordHeader> headers() {
+        private EncodedHeaders headers() {
             return switch (random.nextInt(6)) {
-                case 0 -> List.of(new RecordHeader("h", null));
-                case 1 ->
-                        List.of(new RecordHeader("a", new byte[] {1}), new RecordHeader("", null));
-                default -> List.of();
+                case 0 -> new EncodedHeaders().addBytes("h", null);
+                case 1 -> new EncodedHeaders().addBytes("a", new byte[] {1}).addBytes("", null);
+                default -> EncodedHeaders.NONE;
             };
         }
     }

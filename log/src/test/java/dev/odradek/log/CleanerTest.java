@@ -17,6 +17,7 @@ import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.BatchScanner;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.TimestampType;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -518,11 +519,8 @@ final class CleanerTest {
                 new dev.odradek.wire.record.RecordBatchBuilder(
                         target, dev.odradek.wire.compress.Codec.NONE)) {
             byte[] key = {1};
-            var headers =
-                    List.of(
-                            new dev.odradek.wire.record.RecordHeader("h", new byte[] {7}),
-                            new dev.odradek.wire.record.RecordHeader("n", null));
-            builder.append(0, 5, new byte[] {2}, key, List.of());
+            var headers = new EncodedHeaders().addBytes("h", new byte[] {7}).addBytes("n", null);
+            builder.append(0, 5, new byte[] {2}, key, EncodedHeaders.NONE);
             builder.append(1, 9, key, key, headers);
             builder.finish();
         }

@@ -3,6 +3,7 @@ package dev.odradek.log.compact;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.EmptiedBatch;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.LegacyBatches;
 import dev.odradek.wire.record.LegacyRecord;
 import dev.odradek.wire.record.RecordBatchBuilder;
@@ -220,7 +221,7 @@ final class BatchFilter implements AutoCloseable {
                         record.timestampMs(),
                         record.key(),
                         record.value(),
-                        List.of());
+                        EncodedHeaders.NONE);
             }
             modern.finish();
         }

@@ -83,7 +83,7 @@ public final class LegacyBatches {
                         record.timestampMs(),
                         record.key(),
                         record.value(),
-                        List.of());
+                        EncodedHeaders.NONE);
             }
             return builder.finish();
         }

@@ -7,9 +7,6 @@ import dev.odradek.wire.codec.Varints;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes one record batch of magic 2 at the writer index of a buffer, which the caller owns and
@@ -132,12 +129,12 @@ public final class RecordBatchBuilder implements AutoCloseable {
     /// @param key its readable bytes are copied, and its indexes are not moved
     /// @param value its readable bytes are copied, and its indexes are not moved
     public void append(long timestampMs, @Nullable ByteBuf key, @Nullable ByteBuf value) {
-        append(nextOffset(), timestampMs, key, value, List.of());
+        append(nextOffset(), timestampMs, key, value, EncodedHeaders.NONE);
     }
 
     /// Appends a record at the next offset.
     public void append(long timestampMs, byte @Nullable [] key, byte @Nullable [] value) {
-        append(nextOffset(), timestampMs, key, value, List.of());
+        append(nextOffset(), timestampMs, key, value, EncodedHeaders.NONE);
     }
 
     /// @param offset greater than the previous record's offset, and at least the base offset
@@ -146,7 +143,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
             long timestampMs,
             byte @Nullable [] key,
             byte @Nullable [] value,
-            List<RecordHeader> headers) {
+            EncodedHeaders headers) {
         int keySize = key == null ? -1 : key.length;
         int valueSize = value == null ? -1 : value.length;
         begin(offset, timestampMs, bodySizeBytes(keySize, valueSize, headers));
@@ -158,7 +155,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
         if (value != null) {
             records.writeBytes(value);
         }
-        writeHeaders(headers);
+        headers.writeTo(records);
     }
 
     /// @param offset greater than the previous record's offset, and at least the base offset
@@ -167,20 +164,8 @@ public final class RecordBatchBuilder implements AutoCloseable {
             long timestampMs,
             @Nullable ByteBuf key,
             @Nullable ByteBuf value,
-            List<RecordHeader> headers) {
-        begin(offset, timestampMs, bodySizeBytes(sizeBytes(key), sizeBytes(value), headers));
-        writeField(key);
-        writeField(value);
-        writeHeaders(headers);
-    }
-
-    /// Appends a record at the next offset.
-    public void append(
-            long timestampMs,
-            @Nullable ByteBuf key,
-            @Nullable ByteBuf value,
             EncodedHeaders headers) {
-        begin(nextOffset(), timestampMs, bodySizeBytes(key, value, headers));
+        begin(offset, timestampMs, bodySizeBytes(sizeBytes(key), sizeBytes(value), headers));
         writeField(key);
         writeField(value);
         headers.writeTo(records);
@@ -234,50 +219,18 @@ public final class RecordBatchBuilder implements AutoCloseable {
         return field == null ? -1 : field.readableBytes();
     }
 
-    private static int keyAndValueBytes(int keySize, int valueSize) {
+    private static int bodySizeBytes(int keySize, int valueSize, EncodedHeaders headers) {
         return Varints.sizeOfInt(keySize)
                 + Math.max(0, keySize)
                 + Varints.sizeOfInt(valueSize)
-                + Math.max(0, valueSize);
-    }
-
-    private static int bodySizeBytes(
-            @Nullable ByteBuf key, @Nullable ByteBuf value, EncodedHeaders headers) {
-        return keyAndValueBytes(sizeBytes(key), sizeBytes(value)) + headers.sizeBytes();
-    }
-
-    private static int bodySizeBytes(int keySize, int valueSize, List<RecordHeader> headers) {
-        int size = keyAndValueBytes(keySize, valueSize) + Varints.sizeOfInt(headers.size());
-        for (RecordHeader header : headers) {
-            int headerKeySize = ByteBufUtil.utf8Bytes(header.key());
-            byte @Nullable [] value = header.value();
-            int headerValueSize = value == null ? -1 : value.length;
-            size +=
-                    Varints.sizeOfInt(headerKeySize)
-                            + headerKeySize
-                            + Varints.sizeOfInt(headerValueSize)
-                            + Math.max(0, headerValueSize);
-        }
-        return size;
+                + Math.max(0, valueSize)
+                + headers.sizeBytes();
     }
 
     private void writeField(@Nullable ByteBuf field) {
         Varints.writeInt(records, sizeBytes(field));
         if (field != null) {
             records.writeBytes(field, field.readerIndex(), field.readableBytes());
-        }
-    }
-
-    private void writeHeaders(List<RecordHeader> headers) {
-        Varints.writeInt(records, headers.size());
-        for (RecordHeader header : headers) {
-            Varints.writeInt(records, ByteBufUtil.utf8Bytes(header.key()));
-            records.writeCharSequence(header.key(), StandardCharsets.UTF_8);
-            byte @Nullable [] value = header.value();
-            Varints.writeInt(records, value == null ? -1 : value.length);
-            if (value != null) {
-                records.writeBytes(value);
-            }
         }
     }
 
@@ -301,7 +254,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
     /// @param valueSizeBytes -1 for null
     public int estimatedSizeBytesWith(long timestampMs, int keySizeBytes, int valueSizeBytes) {
         return estimatedSizeBytesWith(
-                timestampMs, bodySizeBytes(keySizeBytes, valueSizeBytes, List.of()));
+                timestampMs, bodySizeBytes(keySizeBytes, valueSizeBytes, EncodedHeaders.NONE));
     }
 
     /// Returns [#estimatedSizeBytes()] as it would be after this record.
@@ -310,7 +263,8 @@ public final class RecordBatchBuilder implements AutoCloseable {
             @Nullable ByteBuf key,
             @Nullable ByteBuf value,
             EncodedHeaders headers) {
-        return estimatedSizeBytesWith(timestampMs, bodySizeBytes(key, value, headers));
+        return estimatedSizeBytesWith(
+                timestampMs, bodySizeBytes(sizeBytes(key), sizeBytes(value), headers));
     }
 
     private int estimatedSizeBytesWith(long timestampMs, int bodySize) {

@@ -112,7 +112,7 @@ class BatchValidatorFuzzTest {
                     sample.timestampMs(),
                     sample.key(),
                     sample.value(),
-                    sample.headers());
+                    sample.encodedHeaders());
         }
         builder.finish();
         if (random.nextInt(3) != 0) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.compress.GzipCompression;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /// Generates random records, and converts Odradek types to Kafka's.
@@ -18,16 +19,15 @@ final class KafkaBatches {
             long timestampMs,
             byte @Nullable [] key,
             byte @Nullable [] value,
-            List<RecordHeader> headers) {
+            List<Header> headers) {
         Header[] kafkaHeaders() {
-            Header[] kafka = new Header[headers.size()];
-            for (int i = 0; i < kafka.length; i++) {
-                RecordHeader header = headers.get(i);
-                kafka[i] =
-                        new org.apache.kafka.common.header.internals.RecordHeader(
-                                header.key(), header.value());
-            }
-            return kafka;
+            return headers.toArray(Header[]::new);
+        }
+
+        EncodedHeaders encodedHeaders() {
+            var encoded = new EncodedHeaders();
+            headers.forEach(each -> encoded.addBytes(each.key(), each.value()));
+            return encoded;
         }
     }
 
@@ -66,7 +66,7 @@ final class KafkaBatches {
         long timestampMs = 1_700_000_000_000L + random.nextInt(1_000_000);
         for (int i = 0; i < count; i++) {
             timestampMs += random.nextInt(-50, 200);
-            List<RecordHeader> headers = new ArrayList<>();
+            List<Header> headers = new ArrayList<>();
             int headerCount = random.nextInt(4) == 0 ? random.nextInt(5) : 0;
             for (int h = 0; h < headerCount; h++) {
                 headers.add(new RecordHeader("hé" + random.nextInt(300), bytes(random, 40)));

@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
@@ -170,7 +171,7 @@ class KafkaInteropTest {
                     sample.timestampMs(),
                     sample.key(),
                     sample.value(),
-                    sample.headers());
+                    sample.encodedHeaders());
         }
         int sizeBytes = builder.finish();
         assertThat(sizeBytes).isEqualTo(target.readableBytes());
@@ -208,7 +209,7 @@ class KafkaInteropTest {
         assertThat(cursor.timestamp()).as(context).isEqualTo(sample.timestampMs());
         assertThat(array(cursor.key())).as(context).isEqualTo(sample.key());
         assertThat(array(cursor.value())).as(context).isEqualTo(sample.value());
-        for (RecordHeader header : sample.headers()) {
+        for (Header header : sample.headers()) {
             assertThat(cursor.nextHeader()).isTrue();
             assertThat(cursor.headerKey()).isEqualTo(header.key());
             assertThat(array(cursor.headerValue())).isEqualTo(header.value());

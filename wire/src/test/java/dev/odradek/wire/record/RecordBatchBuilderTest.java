@@ -8,7 +8,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -60,9 +59,7 @@ class RecordBatchBuilderTest {
                 900,
                 null,
                 VALUE,
-                List.of(
-                        new dev.odradek.wire.record.RecordHeader("h", VALUE),
-                        new dev.odradek.wire.record.RecordHeader("ü", null)));
+                new EncodedHeaders().addBytes("h", VALUE).addBytes("ü", null));
         builder.append(1700, KEY, null);
         builder.finish();
 

@@ -18,9 +18,9 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceRequest.PartitionProduceData;
 import dev.odradek.wire.message.ProduceRequest.TopicProduceData;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.Murmur2;
 import dev.odradek.wire.record.RecordBatchBuilder;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -153,10 +153,8 @@ public final class RecordProducer {
     }
 
     private BufferedRecords batch(RecordContent content, Compression compression) {
-        List<RecordHeader> headers =
-                content.headers().stream()
-                        .map(each -> new RecordHeader(each.key(), bytes(each.value())))
-                        .toList();
+        var headers = new EncodedHeaders();
+        content.headers().forEach(each -> headers.addBytes(each.key(), bytes(each.value())));
         ByteBuf batch = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(batch, Codec.of(compression))) {
             builder.append(

@@ -7,6 +7,7 @@ import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -46,7 +47,7 @@ final class FakeLog {
                             endOffset,
                             null,
                             value.getBytes(StandardCharsets.UTF_8),
-                            List.of());
+                            EncodedHeaders.NONE);
                 }
                 endOffset++;
             }

@@ -9,15 +9,13 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.sim.SimClock;
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -64,7 +62,7 @@ class RecordFilterTest {
     }
 
     private static @Nullable RecordContent select(
-            RecordSelector selector, String value, List<RecordHeader> headers) {
+            RecordSelector selector, String value, EncodedHeaders headers) {
         ByteBuf batch = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(batch, Codec.NONE);
                 var cursor = new RecordCursor(Long.MAX_VALUE)) {
@@ -138,8 +136,7 @@ class RecordFilterTest {
 
     @Test
     void searchesOnlyTheRequestedPart() {
-        var headers =
-                List.of(new RecordHeader("empty", null), new RecordHeader("trace", utf8("abc")));
+        var headers = new EncodedHeaders().addBytes("empty", null).add("trace", "abc");
         Map.of("ORDER", "key", "paid", "value", "trace", "headers", "abc", "headers")
                 .forEach((text, part) -> {
                     for (String scope : List.of("all", "key", "value", "headers")) {
@@ -162,20 +159,23 @@ class RecordFilterTest {
                         select(
                                 selector,
                                 "x".repeat(2 * RecordData.SHOWN_BYTES_MAX) + "needle",
-                                List.of()))
+                                EncodedHeaders.NONE))
                 .matches(RecordContent::isTruncated);
 
-        var headers = new ArrayList<>(Collections.nCopies(10_000, new RecordHeader("h", null)));
-        headers.add(new RecordHeader("needle", null));
+        var headers = new EncodedHeaders();
+        for (int i = 0; i < 10_000; i++) {
+            headers.addBytes("h", null);
+        }
+        headers.addBytes("needle", null);
         assertThat(select(selector, "", headers)).matches(content -> content.omittedHeaders() > 0);
     }
 
     @Test
     void searchesDecodedValuesAndCountsDecodingErrors() {
         RecordSelector selector = selector(Map.of("text", "diap"), REVERSING);
-        assertThat(select(selector, "paid", List.of())).isNotNull();
+        assertThat(select(selector, "paid", EncodedHeaders.NONE)).isNotNull();
         assertThat(selector.undecodedRecords()).isZero();
-        assertThat(select(selector, "open", List.of())).isNull();
+        assertThat(select(selector, "open", EncodedHeaders.NONE)).isNull();
         assertThat(selector.undecodedRecords()).isOne();
     }
 }

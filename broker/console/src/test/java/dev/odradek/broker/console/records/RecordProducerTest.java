@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.console.decode.Decoding;
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -21,7 +21,7 @@ class RecordProducerTest {
         ByteBuf batch = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(batch, Codec.NONE);
                 var cursor = new RecordCursor(Long.MAX_VALUE)) {
-            builder.append(0, 0, (byte[]) null, null, List.of(new RecordHeader("h", null)));
+            builder.append(0, 0, (byte[]) null, null, new EncodedHeaders().addBytes("h", null));
             builder.finish();
             // The batch ends with the header's name and the length of its value.
             batch.setByte(batch.writerIndex() - 2, 0xFF);

@@ -6,6 +6,7 @@ import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.message.FetchResponse.AbortedTransaction;
 import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordBatchView;
@@ -113,7 +114,11 @@ final class ModelLog {
             }
             for (Entry entry : kept) {
                 builder.append(
-                        entry.offset, entry.timestampMs, null, new byte[valueBytes], List.of());
+                        entry.offset,
+                        entry.timestampMs,
+                        null,
+                        new byte[valueBytes],
+                        EncodedHeaders.NONE);
             }
             builder.finish();
         }

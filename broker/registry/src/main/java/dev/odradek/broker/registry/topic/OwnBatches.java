@@ -10,8 +10,8 @@ import dev.odradek.broker.registry.state.RecordKey.Type;
 import dev.odradek.broker.registry.state.RegistryState;
 import dev.odradek.broker.registry.state.StoredRecord;
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.RecordBatchBuilder;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -58,10 +58,10 @@ public final class OwnBatches {
         try (var builder = new RecordBatchBuilder(batch, Codec.NONE)) {
             builder.producer(PRODUCER_ID, (short) 0, sequence);
             records.forEach(each -> builder.append(nowMs, bytes(each.key()), bytes(each.value())));
-            List<RecordHeader> headers =
-                    List.of(
-                            new RecordHeader(NONCE, bytes(Long.toString(nonce))),
-                            new RecordHeader(HIGHEST_ID, bytes(Integer.toString(highestId))));
+            var headers =
+                    new EncodedHeaders()
+                            .add(NONCE, Long.toString(nonce))
+                            .add(HIGHEST_ID, Integer.toString(highestId));
             builder.append(
                     builder.nextOffset(),
                     nowMs,

@@ -138,7 +138,7 @@ record DeadLetterBatch(
                             > Math.min(target.bytesMax(), TARGET_BYTES)) {
                 return false;
             }
-            builder.append(nowMs, key, value, headers);
+            builder.append(builder.nextOffset(), nowMs, key, value, headers);
             if (hasCopiedHeaders) {
                 copied = DeadLetterCopy.WHOLE_RECORD;
             } else if (key != null || value != null) {

@@ -1,7 +1,5 @@
 package dev.odradek.broker.share.deadletter;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.share.DeadLetterHistory;
@@ -15,9 +13,9 @@ import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchBuilder;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -59,7 +57,7 @@ public final class DeadLetterChainSchedule {
         }
 
         /// Appends a record after `gap` compacted offsets.
-        void append(int gap, List<String> earlierTopics, List<RecordHeader> headers) {
+        void append(int gap, List<String> earlierTopics, EncodedHeaders headers) {
             ByteBuf batch = Unpooled.buffer();
             try (var builder = new RecordBatchBuilder(batch, Codec.NONE)) {
                 builder.append(gap, logs.wallMs, new byte[1], new byte[1], headers);
@@ -105,8 +103,8 @@ public final class DeadLetterChainSchedule {
                     true);
         } else {
             // The application has resubmitted this record with its dead-letter headers.
-            var header = new RecordHeader("__dlq.errors.topic", "dlq.0".getBytes(UTF_8));
-            topic.append(random.nextInt(3), List.of(), List.of(header));
+            var headers = new EncodedHeaders().add("__dlq.errors.topic", "dlq.0");
+            topic.append(random.nextInt(3), List.of(), headers);
         }
     }
 
@@ -142,14 +140,9 @@ public final class DeadLetterChainSchedule {
                     "a record with the path %s returns to %s",
                     path,
                     to.name);
-            to.append(
-                    0,
-                    path,
-                    letter.headers().entrySet().stream()
-                            .map(each ->
-                                    new RecordHeader(
-                                            each.getKey(), each.getValue().getBytes(UTF_8)))
-                            .toList());
+            var headers = new EncodedHeaders();
+            letter.headers().forEach(headers::add);
+            to.append(0, path, headers);
         }
     }
 

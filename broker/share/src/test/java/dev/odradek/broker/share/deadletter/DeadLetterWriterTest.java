@@ -26,17 +26,16 @@ import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordBatchView;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -85,7 +84,11 @@ class DeadLetterWriterTest {
             for (int i = 0; i < values.length; i++) {
                 if (!values[i].isEmpty()) {
                     builder.append(
-                            i, 1_000, "k".getBytes(UTF_8), values[i].getBytes(UTF_8), List.of());
+                            i,
+                            1_000,
+                            "k".getBytes(UTF_8),
+                            values[i].getBytes(UTF_8),
+                            EncodedHeaders.NONE);
                 }
             }
             builder.finish();
@@ -97,14 +100,11 @@ class DeadLetterWriterTest {
     ///
     /// @param headers each as `key=value`, or as `key` for a null value
     private static ByteBuf withHeaders(Compression compression, String value, String... headers) {
-        List<RecordHeader> parsed =
-                Arrays.stream(headers)
-                        .map(header -> header.split("=", 2))
-                        .map(parts ->
-                                new RecordHeader(
-                                        parts[0],
-                                        parts.length == 1 ? null : parts[1].getBytes(UTF_8)))
-                        .toList();
+        var parsed = new EncodedHeaders();
+        for (String header : headers) {
+            String[] parts = header.split("=", 2);
+            parsed.addBytes(parts[0], parts.length == 1 ? null : parts[1].getBytes(UTF_8));
+        }
         ByteBuf batch = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(batch, Codec.of(compression))) {
             builder.append(0, 1_000, "k".getBytes(UTF_8), value.getBytes(UTF_8), parsed);

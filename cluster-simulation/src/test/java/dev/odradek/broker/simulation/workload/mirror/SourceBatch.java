@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation.workload.mirror;
 
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
@@ -116,7 +117,7 @@ final class SourceBatch {
                                 each.value == Entry.TOMBSTONE
                                         ? null
                                         : Unpooled.copyLong(each.value),
-                                List.of());
+                                EncodedHeaders.NONE);
                     }
                     builder.lastOffset(nextOffset() - 1);
                 }

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EncodedHeaders;
 import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchBuilder;
-import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -101,10 +101,10 @@ final class StoredBatch {
     }
 
     private static void append(RecordBatchBuilder batch, Entry entry) {
-        List<RecordHeader> headers =
+        EncodedHeaders headers =
                 entry.header == null
-                        ? List.of()
-                        : List.of(new RecordHeader("trace", bytes(entry.header)));
+                        ? EncodedHeaders.NONE
+                        : new EncodedHeaders().add("trace", entry.header);
         batch.append(
                 entry.offset, entry.timestampMs, bytes(entry.key), bytes(entry.value), headers);
     }
