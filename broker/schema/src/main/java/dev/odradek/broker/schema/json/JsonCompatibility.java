@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -42,16 +43,26 @@ final class JsonCompatibility {
                     "$dynamicRef",
                     "$recursiveRef");
 
-    /// @param valueId spreads the cases of an `enum` over a hash table, even if their values have
-    ///   equal hash codes
-    private record Pair(Subschema reader, ValueSet writer, int valueId) {
-        Pair(Subschema reader, ValueSet writer) {
-            this(
-                    reader,
-                    writer,
-                    writer.values() instanceof List<?> values
-                            ? System.identityHashCode(values.getFirst())
-                            : 0);
+    /// The identity of the first value spreads the cases of an `enum` over a hash table, even if
+    /// their values have equal hash codes. Only lookups use the hash code, so no result depends on
+    /// it.
+    private record Pair(Subschema reader, ValueSet writer) {
+        @Override
+        @SuppressWarnings("ReferenceEquality") // must agree with the hash code
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Pair pair
+                    && firstValue() == pair.firstValue()
+                    && reader.equals(pair.reader)
+                    && writer.equals(pair.writer);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(reader, writer, System.identityHashCode(firstValue()));
+        }
+
+        private @Nullable Object firstValue() {
+            return writer.values() instanceof List<?> values ? values.getFirst() : null;
         }
 
         long sizeBytes() {
