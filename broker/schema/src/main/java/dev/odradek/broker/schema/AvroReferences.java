@@ -37,19 +37,25 @@ final class AvroReferences {
         List<Schema> referenced = List.of();
         var texts = new HashSet<String>();
         for (Source reference : sources.subList(0, sources.size() - 1)) {
-            String name = fullName(JsonTrees.parse(reference.text(), true));
+            JsonNode tree = treeOf(reference);
+            String name = fullName(tree);
             if (texts.add(reference.text())
                     && referenced.stream().noneMatch(each -> each.getFullName().equals(name))) {
                 var types = new AvroTypes(referenced);
-                var _ = parse(reference, types);
+                var _ = parse(reference, tree, types);
                 referenced = types.resolved();
             }
         }
-        return new Linked(parse(sources.getLast(), new AvroTypes(referenced)), referenced);
+        Source own = sources.getLast();
+        return new Linked(parse(own, treeOf(own), new AvroTypes(referenced)), referenced);
     }
 
-    private Schema parse(Source source, AvroTypes types) {
-        JsonTrees.forEach(JsonTrees.parse(source.text(), true), this::checkLimits);
+    private static JsonNode treeOf(Source source) {
+        return JsonTrees.parse(source.text(), true);
+    }
+
+    private Schema parse(Source source, JsonNode tree, AvroTypes types) {
+        JsonTrees.forEach(tree, this::checkLimits);
         // Registries accept defaults that the specification does not.
         return new Schema.Parser(types).setValidateDefaults(false).parse(source.text());
     }
