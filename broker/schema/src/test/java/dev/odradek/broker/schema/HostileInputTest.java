@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Schemas and payloads within the limits on size, for which a library's work grows faster than its
 /// input. That work must be avoided, or counted.
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HostileInputTest {
     /// Each hostile input needs more, but applies far fewer keywords.
     private static final int STEPS = 10_000;

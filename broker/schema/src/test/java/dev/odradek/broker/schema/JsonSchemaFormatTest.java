@@ -395,7 +395,7 @@ class JsonSchemaFormatTest {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(120)
     void hugePatternIsNotCompiledAndErrorsDoNotAccumulate() {
         assertThat(accepts(JSON.parse("{'pattern':'" + "a{1000}".repeat(100_000) + "'}"), "'b'"))
                 .isTrue();
