@@ -1,6 +1,7 @@
 package dev.odradek.broker.dispatch;
 
 import dev.odradek.wire.codec.Message;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Enforces client quotas. Sees each request before its handler does and each response before it is
@@ -8,6 +9,16 @@ import org.jspecify.annotations.Nullable;
 public interface RequestQuotas {
     /// Enforces no quotas.
     RequestQuotas NONE = (_, _, _) -> Charge.NONE;
+
+    /// Looks up the quotas of a request's client. Called on the connection's event loop, before
+    /// [#begin].
+    ///
+    /// @return null if they are known; otherwise the quotas on which to call [#begin], which
+    ///   complete on any thread and never fail
+    default @Nullable CompletableFuture<RequestQuotas> pendingFor(
+            RequestContext context, Message request) {
+        return null;
+    }
 
     /// Starts accounting for a request. Called on the connection's event loop.
     ///

@@ -10,6 +10,7 @@ import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,7 +89,7 @@ final class Route<Q extends Message, R extends Message> {
                 response);
     }
 
-    /// Parses the body and starts the handler.
+    /// Parses the body, and starts the handler once the client's quotas are known.
     ///
     /// @param sizeBytes size of the request including its header
     /// @param weight the observer of `reader`, if it has one
@@ -114,8 +115,30 @@ final class Route<Q extends Message, R extends Message> {
             // long-pending request does not pin it.
             slot.releaseFrame();
         }
-        RequestQuotas.Charge charge =
-                isInternal ? RequestQuotas.Charge.NONE : quotas.begin(context, request, sizeBytes);
+        RequestQuotas applicable = isInternal ? RequestQuotas.NONE : quotas;
+        CompletableFuture<RequestQuotas> pending = applicable.pendingFor(context, request);
+        if (pending == null) {
+            handle(context, request, slot, applicable.begin(context, request, sizeBytes));
+        } else {
+            var _ = pending.thenAccept(known -> resume(context, request, sizeBytes, slot, known));
+        }
+    }
+
+    /// Starts the handler of a request that has waited for its quotas. Called on any thread. The
+    /// request is dropped if the node is shutting down, which closes its connection.
+    private void resume(
+            RequestContext context,
+            Q request,
+            int sizeBytes,
+            ResponseSlot slot,
+            RequestQuotas known) {
+        context.loop()
+                .tryExecute(() ->
+                        handle(context, request, slot, known.begin(context, request, sizeBytes)));
+    }
+
+    private void handle(
+            RequestContext context, Q request, ResponseSlot slot, RequestQuotas.Charge charge) {
         var responder = new SingleUseResponder<>(this, context, slot, charge);
         try {
             handlerOf(context)

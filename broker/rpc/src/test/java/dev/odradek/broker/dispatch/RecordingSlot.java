@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Records how a request was completed.
-class RecordingSlot implements ResponseSlot {
-    final List<OutgoingResponse> responses = new ArrayList<>();
+public class RecordingSlot implements ResponseSlot {
+    public final List<OutgoingResponse> responses = new ArrayList<>();
     final List<CloseReason> closed = new ArrayList<>();
 
     @Override

@@ -86,7 +86,7 @@ final class PlantedPipelineBugs {
                             .plantedBy(
                                     dropCall(
                                             "broker.security.quota.ClientQuotas",
-                                            "begin",
+                                            "charge",
                                             "beginFetch"))
                             .foundBy(FetchRateProbe.FETCH_QUOTA_HOLDS, LONG),
                     bug(119, "THROTTLED_REQUESTS_DISCARDED")

@@ -193,9 +193,7 @@ class RequestSettingsTest extends SettingsFixture {
     @Test
     void throttlesByCustomQuota() {
         start("client.quota.callback.class=" + OneByteQuota.class.getName());
-        // The node queries the callback in the background when it first sees a client.
-        produceThrottleMs(1);
-        run(100);
+
         assertThat(produceThrottleMs(100)).isPositive();
     }
 }

@@ -6,6 +6,8 @@ import dev.odradek.broker.client.LocalBroker;
 import dev.odradek.broker.client.LocalBroker.Pending;
 import dev.odradek.broker.client.RequestFailedException;
 import dev.odradek.broker.console.json.ConsoleException;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestQuotas;
 import dev.odradek.broker.dispatch.RequestQuotas.Charge;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.peer.ChannelNames;
@@ -17,6 +19,7 @@ import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.OffsetFetchResponse;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -158,8 +161,21 @@ public final class NodeRequests {
         if (error != null) {
             return CompletableFuture.completedFuture(() -> error);
         }
+        return api.equals(Apis.FETCH)
+                ? chargeFetch(user, request)
+                        .thenCompose(
+                                charge -> sendRemote(user, broker, api, request, checked, charge))
+                : sendRemote(user, broker, api, request, checked, Charge.NONE);
+    }
+
+    private <Q extends Message, R extends Message> CompletableFuture<Pending<R>> sendRemote(
+            ConsoleUser user,
+            int broker,
+            Api<Q, R> api,
+            Q request,
+            AuthorizationResult<R> checked,
+            Charge charge) {
         var pending = new CompletableFuture<Pending<R>>();
-        Charge charge = api.equals(Apis.FETCH) ? chargeFetch(user, request) : Charge.NONE;
         // Fetches have their own channel. Responses on a channel arrive in order, so a fetch that
         // waits for records would delay other requests.
         String channelName =
@@ -180,13 +196,17 @@ public final class NodeRequests {
 
     /// Charges a fetch from another broker to the user's quotas on this broker, because the other
     /// broker sees only this broker's principal.
-    private Charge chargeFetch(ConsoleUser user, Message request) {
-        Charge charge =
-                node.dispatcher()
-                        .quotas()
-                        .begin(user.context(Apis.FETCH.highestVersion()), request, 0);
-        charge.handled();
-        return charge;
+    private CompletableFuture<Charge> chargeFetch(ConsoleUser user, Message request) {
+        RequestContext context = user.context(Apis.FETCH.highestVersion());
+        RequestQuotas quotas = node.dispatcher().quotas();
+        return Objects.requireNonNullElse(
+                        quotas.pendingFor(context, request),
+                        CompletableFuture.completedFuture(quotas))
+                .thenApply(known -> {
+                    Charge charge = known.begin(context, request, 0);
+                    charge.handled();
+                    return charge;
+                });
     }
 
     private static void throttle(ConsoleUser user, Charge charge, Message response) {

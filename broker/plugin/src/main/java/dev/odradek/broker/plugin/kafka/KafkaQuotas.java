@@ -78,29 +78,27 @@ final class KafkaQuotas implements QuotaCallbackPlugin {
 
     @Override
     @SuppressWarnings("removal") // Callbacks still rely on updateClusterMetadata.
-    public void onImage(ImageDelta delta, ClusterImage image) {
+    public boolean onImage(ImageDelta delta, ClusterImage image) {
         try {
-            var _ =
-                    plugin.call(callback -> {
-                        delta.clientQuotas()
-                                .forEach((entity, now) -> {
-                                    Map<String, Double> before =
-                                            delta.before().clientQuotas().get(entity);
-                                    notifyQuotaChanges(
-                                            callback,
-                                            entity,
-                                            before == null ? Map.of() : before,
-                                            now.isEmpty() ? Map.of() : now.get());
-                                });
-                        if (!delta.topics().isEmpty() || !delta.brokers().isEmpty()) {
-                            var _ =
-                                    callback.updateClusterMetadata(
-                                            Clusters.of(clusterId, listener, image));
-                        }
-                        return true;
-                    });
+            return plugin.call(callback -> {
+                delta.clientQuotas()
+                        .forEach((entity, now) -> {
+                            Map<String, Double> before = delta.before().clientQuotas().get(entity);
+                            notifyQuotaChanges(
+                                    callback,
+                                    entity,
+                                    before == null ? Map.of() : before,
+                                    now.isEmpty() ? Map.of() : now.get());
+                        });
+                boolean followsCluster =
+                        (!delta.topics().isEmpty() || !delta.brokers().isEmpty())
+                                && callback.updateClusterMetadata(
+                                        Clusters.of(clusterId, listener, image));
+                return followsCluster || !delta.clientQuotas().isEmpty();
+            });
         } catch (RuntimeException | LinkageError e) {
             plugin.logFailure("a metadata update", "it keeps using outdated metadata", e);
+            return true;
         }
     }
 

@@ -6,8 +6,12 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
+import dev.odradek.broker.dispatch.RecordingSlot;
 import dev.odradek.broker.dispatch.RequestContext;
-import dev.odradek.broker.dispatch.RequestQuotas.Charge;
+import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.RequestQuotas;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.forward.ForwardedHandler;
 import dev.odradek.broker.security.acl.Authorization;
@@ -16,10 +20,15 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.Principal;
+import dev.odradek.wire.codec.MessageWriter;
+import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceResponse;
+import dev.odradek.wire.message.RequestHeader;
+import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +59,7 @@ class QuotaCallbackCacheTest {
     private static final class PerClient implements QuotaCallbackPlugin {
         private final List<PrincipalBuilder.@Nullable CustomPrincipal> seen = new ArrayList<>();
         private boolean isBroken;
+        private int perSecond = QUOTA;
 
         @Override
         public @Nullable Map<QuotaKind, Limit> limits(
@@ -57,12 +67,29 @@ class QuotaCallbackCacheTest {
                 PrincipalBuilder.@Nullable CustomPrincipal built,
                 String clientId) {
             seen.add(built);
-            var limit = new Limit(Map.of("client-id", clientId), QUOTA);
+            var limit = new Limit(Map.of("client-id", clientId), perSecond);
             return isBroken ? null : Map.of(QuotaKind.PRODUCE, limit, QuotaKind.MUTATION, limit);
         }
 
         @Override
-        public void onImage(ImageDelta delta, ClusterImage image) {}
+        public boolean onImage(ImageDelta delta, ClusterImage image) {
+            return true;
+        }
+    }
+
+    private record ImmediateProduce() implements RequestHandler<ProduceRequest, ProduceResponse> {
+        @Override
+        public Api<ProduceRequest, ProduceResponse> api() {
+            return Apis.PRODUCE;
+        }
+
+        @Override
+        public void handle(
+                RequestContext context,
+                ProduceRequest request,
+                Responder<ProduceResponse> responder) {
+            responder.send(new ProduceResponse());
+        }
     }
 
     private RequestContext from(String clientId) {
@@ -71,9 +98,56 @@ class QuotaCallbackCacheTest {
 
     /// Returns the throttle time in ms.
     private int produce(String clientId, int sizeBytes) {
-        Charge charge = quotas.begin(from(clientId), new ProduceRequest(), sizeBytes);
+        var request = new ProduceRequest();
+        var pending = quotas.pendingFor(from(clientId), request);
         tasks.runDue();
-        return charge.completed(new ProduceResponse());
+        RequestQuotas known = pending == null ? quotas : pending.resultNow();
+        return known.begin(from(clientId), request, sizeBytes).completed(new ProduceResponse());
+    }
+
+    /// The handler responds at once, before any worker can run.
+    @Test
+    void firstRequestOfNewClientIsThrottled() {
+        var dispatcher = new RequestDispatcher();
+        dispatcher.install(List.of(new ImmediateProduce()), quotas);
+        short version = 12;
+        var writer = new MessageWriter(Unpooled.buffer());
+        new RequestHeader()
+                .requestApiKey(Apis.PRODUCE.key().id())
+                .requestApiVersion(version)
+                .clientId("new")
+                .write(writer, Apis.PRODUCE.requestHeaderVersion(version));
+        new ProduceRequest().transactionalId("x".repeat(3 * QUOTA)).write(writer, version);
+        int sizeBytes = writer.sizeBytes();
+        var slot = new RecordingSlot();
+
+        dispatcher.dispatch(broker.state(), writer.buffer(), 0, slot);
+        tasks.runDue();
+
+        assertThat(slot.responses.getFirst().body().throttleTimeMs()).isEqualTo(sizeBytes - QUOTA);
+    }
+
+    @Test
+    void changedQuotaAppliesToNextRequest() {
+        assertThat(produce("app", 0)).isZero();
+
+        plugin.perSecond = QUOTA / 10;
+        quotas.onImage(new ImageDelta(ClusterImage.EMPTY), ClusterImage.EMPTY);
+
+        assertThat(produce("app", QUOTA)).isEqualTo(9_000);
+    }
+
+    @Test
+    void onlyIdleClientWaitsForRefresh() {
+        produce("app", 0);
+
+        tasks.runForMs(1_000);
+        assertThat(quotas.pendingFor(from("app"), new ProduceRequest())).isNull();
+        tasks.runDue();
+        assertThat(plugin.seen).hasSize(2);
+
+        tasks.runForMs(2_000);
+        assertThat(quotas.pendingFor(from("app"), new ProduceRequest())).isNotDone();
     }
 
     @Test
@@ -124,11 +198,11 @@ class QuotaCallbackCacheTest {
     @Test
     void cachesNothingForUnauthenticatedClient() {
         broker.state().awaitsAuthentication(true);
-        assertThat(quotas.begin(from("app"), new ProduceRequest(), 1)).isSameAs(Charge.NONE);
+        assertThat(produce("app", 11 * QUOTA)).isZero();
         assertThat(cache.clientCount()).isZero();
 
         broker.state().awaitsAuthentication(false);
-        assertThat(quotas.begin(from("app"), new ProduceRequest(), 1)).isNotSameAs(Charge.NONE);
+        assertThat(produce("app", 11 * QUOTA)).isPositive();
     }
 
     /// Otherwise a client could evade the quota by using a new client ID for each request.

@@ -23,7 +23,7 @@ final class ClientCharge implements RequestQuotas.Charge {
     private volatile long handlerNanos = UNSET;
 
     /// @param producedBytes the size of a Produce request; 0 for other requests
-    /// @param fetch null unless the request is a fetch whose quota is known
+    /// @param fetch null unless the request is a fetch that has a quota
     ClientCharge(
             Clock clock,
             Map<QuotaKind, Allowance> allowances,
@@ -72,10 +72,7 @@ final class ClientCharge implements RequestQuotas.Charge {
     }
 
     private int countFetched(long sizeBytes, long nowNanos) {
-        // A quota callback may have returned a quota since the request began.
-        return fetch == null
-                ? count(QuotaKind.FETCH, sizeBytes, nowNanos)
-                : fetch.completed(sizeBytes, nowNanos);
+        return fetch == null ? 0 : fetch.completed(sizeBytes, nowNanos);
     }
 
     /// Records `amount` against the client's quota of this kind, and returns the throttle time in

@@ -20,6 +20,7 @@ import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ShareFetchRequest;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The current user and client quotas. If no quota is configured, a request costs one volatile
@@ -73,7 +74,7 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
     /// Applies the quotas of a new metadata image. Called on the metadata queue.
     public void onImage(ImageDelta delta, ClusterImage image) {
         if (callbackCache != null) {
-            callbackCache.plugin().onImage(delta, image);
+            callbackCache.onImage(delta, image);
             return;
         }
         boolean hasRemoved = false;
@@ -97,32 +98,56 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
     }
 
     @Override
+    public @Nullable CompletableFuture<RequestQuotas> pendingFor(
+            RequestContext context, Message request) {
+        if (callbackCache == null || isExempt(context, request)) {
+            return null;
+        }
+        CompletableFuture<Map<QuotaKind, Allowance>> lookup = callbackCache.of(context, usage);
+        // The result is passed on, because the cache may evict it before the request starts.
+        return lookup.isDone()
+                ? null
+                : lookup.thenApply(
+                        found -> (_, _, sizeBytes) -> charge(context, request, sizeBytes, found));
+    }
+
+    @Override
     public Charge begin(RequestContext context, Message request, int sizeBytes) {
-        if ((!hasLimits && callbackCache == null)
-                || context.connection().awaitsAuthentication()
-                || interNode.includes(context, request)) {
+        if ((!hasLimits && callbackCache == null) || isExempt(context, request)) {
             return Charge.NONE;
         }
-        Map<QuotaKind, Allowance> allowances;
-        if (callbackCache != null) {
-            // If the quota callback has not returned yet, this map is empty and is filled later.
-            allowances =
-                    callbackCache.of(
-                            context.principal(),
-                            context.connection().customPrincipal(),
-                            context.clientId(),
-                            usage);
-        } else {
-            allowances = new EnumMap<>(QuotaKind.class);
-            for (QuotaKind kind : QuotaKind.chargedFor(request)) {
-                if (allowance(kind, context.principal(), context.clientId())
-                        instanceof Allowance found) {
-                    allowances.put(kind, found);
-                }
+        return charge(
+                context,
+                request,
+                sizeBytes,
+                callbackCache == null
+                        ? configuredAllowances(context, request)
+                        : callbackCache.cached(context.principal(), context.clientId()));
+    }
+
+    private boolean isExempt(RequestContext context, Message request) {
+        return context.connection().awaitsAuthentication() || interNode.includes(context, request);
+    }
+
+    private Map<QuotaKind, Allowance> configuredAllowances(
+            RequestContext context, Message request) {
+        Map<QuotaKind, Allowance> allowances = new EnumMap<>(QuotaKind.class);
+        for (QuotaKind kind : QuotaKind.chargedFor(request)) {
+            if (allowance(kind, context.principal(), context.clientId())
+                    instanceof Allowance found) {
+                allowances.put(kind, found);
             }
-            if (allowances.isEmpty()) {
-                return Charge.NONE;
-            }
+        }
+        return allowances;
+    }
+
+    private Charge charge(
+            RequestContext context,
+            Message request,
+            int sizeBytes,
+            Map<QuotaKind, Allowance> allowances) {
+        if (allowances.isEmpty()) {
+            return Charge.NONE;
         }
         Allowance fetch = allowances.get(QuotaKind.FETCH);
         return new ClientCharge(
@@ -183,12 +208,7 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         if (callbackCache == null) {
             callback.run();
         } else {
-            callbackCache.whenKnown(
-                    client.principal(),
-                    client.connection().customPrincipal(),
-                    client.clientId(),
-                    usage,
-                    callback);
+            var _ = callbackCache.of(client, usage).thenRun(callback);
         }
     }
 

@@ -1,64 +1,78 @@
 package dev.odradek.broker.security.quota;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
 import dev.odradek.wire.Principal;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// Caches the limits that a custom `ClientQuotaCallback` returns. The callback may block, so it is
 /// called on worker threads.
 ///
-/// Each request is subject to the cached limits of its client, which are refreshed while the client
-/// is active. The first requests of a new client may complete before its limits are available,
-/// unless they wait with [#whenKnown].
+/// Kafka calls the callback for each request. Here, a request waits for a call if its client is new
+/// or has been idle, or if a metadata change may have changed the limits. The limits of an active
+/// client are refreshed in the background.
 public final class QuotaCallbackCache implements AutoCloseable {
     private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// The maximum number of pending calls, which bounds the backlog if the callback is slow. The
-    /// limit does not apply to a call that a request waits for.
-    private static final int MAX_PENDING_CALLS = 1_000;
+    /// The age from which a request waits for the refresh that it starts.
+    private static final long IDLE_NANOS = 2 * REFRESH_INTERVAL_NANOS;
 
     private final QuotaCallbackPlugin plugin;
     private final Clock clock;
     private final WorkerPool workers;
-    private final BoundedCache<Client, CacheEntry> entries;
-    private final AtomicInteger pendingCalls = new AtomicInteger();
+    private final BoundedCache<Client, AtomicReference<Lookup>> entries;
+
+    /// Counts the metadata changes that may have changed any limit.
+    private final AtomicLong generation = new AtomicLong();
 
     private record Client(Principal principal, String id) {}
 
-    /// @param allowances filled when the callback returns
-    /// @param firstResult completes when the first call has returned or failed
-    /// @param refreshedNanos the time of the last call
-    private record CacheEntry(
-            Map<QuotaKind, Allowance> allowances,
-            CompletableFuture<Void> firstResult,
-            AtomicLong refreshedNanos) {
-        static CacheEntry empty(long nowNanos) {
-            return new CacheEntry(
-                    new ConcurrentHashMap<>(),
-                    new CompletableFuture<>(),
-                    new AtomicLong(nowNanos - REFRESH_INTERVAL_NANOS));
+    /// The latest call of the callback for one client.
+    ///
+    /// @param allowances the quotas for new requests; incomplete while they must wait for the call
+    /// @param lastKnown the result of the last successful call
+    /// @param returnedNanos the time at which the last call returned
+    private record Lookup(
+            CompletableFuture<Map<QuotaKind, Allowance>> allowances,
+            Map<QuotaKind, Allowance> lastKnown,
+            long generation,
+            boolean isInFlight,
+            long returnedNanos) {
+        static final Lookup NONE = returned(Map.of(), -1, 0);
+
+        static Lookup returned(Map<QuotaKind, Allowance> result, long generation, long nowNanos) {
+            return new Lookup(
+                    CompletableFuture.completedFuture(result), result, generation, false, nowNanos);
         }
 
-        boolean isFresh(long nowNanos) {
-            return nowNanos - refreshedNanos.get() < REFRESH_INTERVAL_NANOS;
+        boolean needsRefresh(long nowNanos) {
+            return !isInFlight && nowNanos - returnedNanos >= REFRESH_INTERVAL_NANOS;
         }
 
-        /// Whether the entry is stale and this caller has won the right to refresh it.
-        boolean tryStartRefresh(long nowNanos) {
-            long refreshed = refreshedNanos.get();
-            return nowNanos - refreshed >= REFRESH_INTERVAL_NANOS
-                    && refreshedNanos.compareAndSet(refreshed, nowNanos);
+        /// Returns the state during the next call.
+        Lookup next(long currentGeneration, long nowNanos) {
+            boolean isUsable =
+                    generation >= currentGeneration && nowNanos - returnedNanos < IDLE_NANOS;
+            return new Lookup(
+                    isUsable ? allowances : new CompletableFuture<>(),
+                    lastKnown,
+                    Math.max(generation, currentGeneration),
+                    true,
+                    returnedNanos);
         }
     }
 
@@ -72,88 +86,93 @@ public final class QuotaCallbackCache implements AutoCloseable {
         this.workers = workers;
     }
 
-    QuotaCallbackPlugin plugin() {
-        return plugin;
-    }
-
-    /// Returns the currently known quotas of a client without blocking. Later results are added to
-    /// the same map.
-    ///
-    /// @param built the result of the custom principal builder, or null if there is none
-    Map<QuotaKind, Allowance> of(
-            Principal principal,
-            PrincipalBuilder.@Nullable CustomPrincipal built,
-            String clientId,
-            QuotaUsageTracker usage) {
-        CacheEntry entry = entry(principal, clientId, usage);
-        if (pendingCalls.get() < MAX_PENDING_CALLS && entry.tryStartRefresh(clock.nanoTime())) {
-            refresh(entry, principal, built, clientId, usage);
+    /// Notifies the callback of a metadata change. Called on the metadata queue.
+    void onImage(ImageDelta delta, ClusterImage image) {
+        if (plugin.onImage(delta, image)) {
+            generation.incrementAndGet();
         }
-        return entry.allowances();
     }
 
-    /// Runs `callback` once the client has a cached result, even a stale one: immediately, or on a
-    /// worker thread.
-    void whenKnown(
-            Principal principal,
-            PrincipalBuilder.@Nullable CustomPrincipal built,
-            String clientId,
-            QuotaUsageTracker usage,
-            Runnable callback) {
-        CacheEntry entry = entry(principal, clientId, usage);
-        if (entry.tryStartRefresh(clock.nanoTime())) {
-            refresh(entry, principal, built, clientId, usage);
+    /// Returns the quotas for a request without blocking. The future is complete already, or
+    /// completes on a worker thread. It never fails.
+    CompletableFuture<Map<QuotaKind, Allowance>> of(
+            RequestContext request, QuotaUsageTracker usage) {
+        AtomicReference<Lookup> entry = entry(request.principal(), request.clientId(), usage);
+        long current = generation.get();
+        long now = clock.nanoTime();
+        while (true) {
+            Lookup latest = requireNonNull(entry.get());
+            if (latest.generation() >= current && !latest.needsRefresh(now)) {
+                return latest.allowances();
+            }
+            Lookup next = latest.next(current, now);
+            if (entry.compareAndSet(latest, next)) {
+                call(entry, next, request, usage);
+                return next.allowances();
+            }
         }
-        var _ = entry.firstResult().thenRun(callback);
     }
 
-    /// Returns the cached quotas of a client without calling the callback.
+    /// Returns the last known quotas of a client without calling the callback.
     Map<QuotaKind, Allowance> cached(Principal principal, String clientId) {
-        CacheEntry entry = entries.get(new Client(principal, ShortName.of(clientId)));
-        return entry == null ? Map.of() : entry.allowances();
+        AtomicReference<Lookup> entry = entries.get(new Client(principal, ShortName.of(clientId)));
+        return entry == null ? Map.of() : requireNonNull(entry.get()).lastKnown();
     }
 
-    private CacheEntry entry(Principal principal, String clientId, QuotaUsageTracker usage) {
+    private AtomicReference<Lookup> entry(
+            Principal principal, String clientId, QuotaUsageTracker usage) {
         var client = new Client(principal, ShortName.of(clientId));
-        CacheEntry cached = entries.get(client);
+        AtomicReference<Lookup> cached = entries.get(client);
         if (cached != null) {
             return cached;
         }
-        long now = clock.nanoTime();
         if (usage.claimEviction()) {
-            // An evicted client that is still active gets its quota back with the next refresh.
-            entries.removeIf(entry -> entry.firstResult().isDone() && !entry.isFresh(now));
+            // The next request of an evicted client waits for a new call.
+            long now = clock.nanoTime();
+            entries.removeIf(entry -> requireNonNull(entry.get()).needsRefresh(now));
             usage.evictIdle(_ -> true);
         }
-        return entries.putIfAbsent(client, CacheEntry.empty(now));
+        return entries.putIfAbsent(client, new AtomicReference<>(Lookup.NONE));
     }
 
-    private void refresh(
-            CacheEntry entry,
-            Principal principal,
-            PrincipalBuilder.@Nullable CustomPrincipal built,
-            String clientId,
+    private void call(
+            AtomicReference<Lookup> entry,
+            Lookup lookup,
+            RequestContext request,
             QuotaUsageTracker usage) {
-        pendingCalls.incrementAndGet();
+        Principal principal = request.principal();
+        PrincipalBuilder.CustomPrincipal built = request.connection().customPrincipal();
+        String clientId = request.clientId();
         boolean isAccepted =
                 workers.tryExecute(() -> {
+                    Map<QuotaKind, Allowance> result = lookup.lastKnown();
                     try {
-                        Map<QuotaKind, QuotaCallbackPlugin.Limit> limits =
-                                plugin.limits(principal, built, clientId);
+                        var limits = plugin.limits(principal, built, clientId);
                         if (limits != null) {
-                            entry.allowances().keySet().retainAll(limits.keySet());
-                            limits.forEach((kind, limit) ->
-                                    entry.allowances().put(kind, usage.of(shared(kind, limit))));
+                            result = allowances(limits, usage);
                         }
                     } finally {
-                        pendingCalls.decrementAndGet();
-                        entry.firstResult().complete(null);
+                        complete(entry, lookup, result);
                     }
                 });
         if (!isAccepted) {
             // The node is shutting down.
-            entry.firstResult().complete(null);
+            complete(entry, lookup, lookup.lastKnown());
         }
+    }
+
+    private void complete(
+            AtomicReference<Lookup> entry, Lookup lookup, Map<QuotaKind, Allowance> result) {
+        // This fails if a metadata change has started a newer call.
+        entry.compareAndSet(lookup, Lookup.returned(result, lookup.generation(), clock.nanoTime()));
+        lookup.allowances().complete(result);
+    }
+
+    private static Map<QuotaKind, Allowance> allowances(
+            Map<QuotaKind, QuotaCallbackPlugin.Limit> limits, QuotaUsageTracker usage) {
+        Map<QuotaKind, Allowance> allowances = new EnumMap<>(QuotaKind.class);
+        limits.forEach((kind, limit) -> allowances.put(kind, usage.of(shared(kind, limit))));
+        return allowances;
     }
 
     /// Converts a limit from the callback to a [SharedQuota]. If the limit has only the standard

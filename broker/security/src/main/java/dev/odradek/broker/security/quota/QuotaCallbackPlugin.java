@@ -22,5 +22,7 @@ public interface QuotaCallbackPlugin {
             Principal principal, PrincipalBuilder.@Nullable CustomPrincipal built, String clientId);
 
     /// Notifies the callback of metadata changes. Called on the metadata queue.
-    void onImage(ImageDelta delta, ClusterImage image);
+    ///
+    /// @return whether the quotas of any client may have changed
+    boolean onImage(ImageDelta delta, ClusterImage image);
 }
