@@ -14,6 +14,7 @@ import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.forward.PeerGauges;
 import dev.odradek.broker.forward.QuorumChannels;
 import dev.odradek.broker.metadata.ClusterMetadata;
+import dev.odradek.broker.metadata.ConfigBarrier;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.QuorumSetup;
 import dev.odradek.broker.metadata.metrics.NodeMetrics;
@@ -61,6 +62,7 @@ final class NodeCore {
     private final ClusterMetadata metadata;
     private final MetadataDisk metadataDisk;
     private final NodeContext context;
+    private final ConfigBarrier configBarrier;
     private volatile Consumer<OldClient> repeatedNonceListener = _ -> {};
 
     NodeCore(
@@ -126,6 +128,12 @@ final class NodeCore {
                                 clusterId,
                                 environment.randomId()),
                         onStorageLost);
+        this.configBarrier =
+                new ConfigBarrier(
+                        config.nodeId(),
+                        metadata.publisher(),
+                        connections.listeners()::applied,
+                        context.lifecycleQueue());
     }
 
     private ClusterMetadata openMetadata(
@@ -196,6 +204,10 @@ final class NodeCore {
         return context;
     }
 
+    ConfigBarrier configBarrier() {
+        return configBarrier;
+    }
+
     MetadataDisk metadataDisk() {
         return metadataDisk;
     }
@@ -219,7 +231,7 @@ final class NodeCore {
 
     /// Returns the part that applies dynamic configs and connection quotas.
     NodePart settings() {
-        return NodePart.subscribing(context.live(), connections::onImage);
+        return NodePart.subscribing(configBarrier, context.live(), connections::onImage);
     }
 
     void addMetrics(Metrics metrics) {

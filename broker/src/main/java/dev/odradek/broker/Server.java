@@ -198,6 +198,7 @@ final class Server {
                         new ConfigHandlers(
                                 node,
                                 channels,
+                                core.configBarrier(),
                                 new JdkLoggerLevels(),
                                 plugins.taskAssignors(config).getFirst().name()),
                         authorizer,

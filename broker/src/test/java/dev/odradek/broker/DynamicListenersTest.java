@@ -7,6 +7,7 @@ import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.net.DynamicListeners;
 import dev.odradek.broker.security.tls.TestAuthority;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeConfigsRequest;
 import dev.odradek.wire.message.MetadataRequest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,9 +68,11 @@ class DynamicListenersTest {
         settings.put("listener.name.extra.plain.sasl.jaas.config", PLAIN + "user_ann=\"right\";");
 
         set(settings);
+        awaitDescribed();
+        int portWhenDescribed = node.port("EXTRA");
         awaitAdvertised(true);
 
-        assertThat(brokerPortSeenBy(authority, "right")).isEqualTo(node.port("EXTRA"));
+        assertThat(brokerPortSeenBy(authority, "right")).isEqualTo(portWhenDescribed);
         assertThatThrownBy(() -> brokerPortSeenBy(authority, "wrong"))
                 .hasCauseInstanceOf(SaslAuthenticationException.class);
     }
@@ -140,6 +143,13 @@ class DynamicListenersTest {
                 IN_FILE + ",EXTRA://127.0.0.1:" + port,
                 "listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:" + protocol);
+    }
+
+    /// Returns once DescribeConfigs would show the stored listeners.
+    private void awaitDescribed() throws Exception {
+        var broker = dev.odradek.metadata.ConfigResource.broker(1);
+        node.awaitImage(image -> image.configs().of(broker).containsKey("listeners"));
+        node.call(Apis.DESCRIBE_CONFIGS, 4, new DescribeConfigsRequest());
     }
 
     private void awaitAdvertised(boolean expected) throws Exception {

@@ -120,8 +120,7 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
 
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
-        var changed = delta.configs();
-        if (!changed.containsKey(own) && !changed.containsKey(ConfigResource.ALL_BROKERS)) {
+        if (!changesNode(delta, current.nodeId())) {
             return;
         }
         Map<String, String> forAll = image.configs().of(ConfigResource.ALL_BROKERS);
@@ -136,6 +135,12 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
             // A failing listener must not prevent the others from being notified.
             bugs.run("applying a dynamic configuration change", () -> listener.accept(next));
         }
+    }
+
+    /// Whether `delta` changes the dynamic configs that apply to a node.
+    static boolean changesNode(ImageDelta delta, int nodeId) {
+        return delta.configs().containsKey(ConfigResource.broker(nodeId))
+                || delta.configs().containsKey(ConfigResource.ALL_BROKERS);
     }
 
     private void logOverrides(BrokerConfig next) {

@@ -85,9 +85,16 @@ public final class DynamicListeners {
         onAdvertisedChange = callback;
     }
 
-    /// Completes when the updates received so far have been applied or have failed.
+    /// Completes when the updates received so far have been applied or have failed, including those
+    /// of the TLS settings of all listeners.
     public CompletableFuture<Void> applied() {
-        return applied;
+        return applied.thenCompose(_ ->
+                CompletableFuture.allOf(
+                        Stream.concat(
+                                        Stream.of(fileTls),
+                                        security.values().stream().map(ListenerSecurity::tls))
+                                .map(NodeTls::applied)
+                                .toArray(CompletableFuture<?>[]::new)));
     }
 
     /// Called before the broker serves clients. From then on, advertised listeners do not move.

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -214,6 +215,15 @@ public final class NodeTls implements AutoCloseable {
                 inUse(enginePlugins, changed).forEach(plugin -> plugin.reconfigure(changed));
             });
         }
+    }
+
+    /// Returns a future that completes when the updates so far have been applied or have failed.
+    CompletableFuture<Void> applied() {
+        var done = new CompletableFuture<Void>();
+        if (certificates == null || !certificates.tryExecute(() -> done.complete(null))) {
+            done.complete(null);
+        }
+        return done;
     }
 
     @Override

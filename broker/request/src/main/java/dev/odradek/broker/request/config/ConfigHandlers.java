@@ -5,6 +5,7 @@ import dev.odradek.base.text.LoggerLevels;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.metadata.ConfigBarrier;
 import dev.odradek.broker.node.ControllerChannels;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 public final class ConfigHandlers implements NodePart {
     private final NodeContext node;
     private final ControllerChannel controller;
+    private final ConfigBarrier barrier;
     private final LoggerLevels loggers;
     private final String defaultTaskAssignor;
     private final WorkerPool validation;
@@ -26,10 +28,12 @@ public final class ConfigHandlers implements NodePart {
     public ConfigHandlers(
             NodeContext node,
             ControllerChannels controller,
+            ConfigBarrier barrier,
             LoggerLevels loggers,
             String defaultTaskAssignor) {
         this.node = node;
         this.controller = controller.awaitingApplied();
+        this.barrier = barrier;
         this.loggers = loggers;
         this.defaultTaskAssignor = defaultTaskAssignor;
         this.validation = node.tasks().pool("config-validation", 1);
@@ -48,6 +52,7 @@ public final class ConfigHandlers implements NodePart {
                 new BrokerConfigChangeHandler<>(
                         new IncrementalAlterConfigsHandler(config, image, loggers, controller),
                         validation));
+        handlers.replaceAll(handler -> new ConfigBarrierHandler<>(handler, barrier::inEffect));
         if (node.config().isBroker()) {
             handlers.add(new ListConfigResourcesHandler(image));
         }
