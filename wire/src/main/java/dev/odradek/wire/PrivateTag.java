@@ -55,7 +55,9 @@ public enum PrivateTag {
     /// OffsetCommit: the offset that a mirror's commit may replace.
     COPY_COMMIT(0x4F5B),
     /// OffsetFetch and the record of a committed offset: whether a mirror has copied the offset.
-    OFFSET_ORIGIN(0x4F5C);
+    OFFSET_ORIGIN(0x4F5C),
+    /// Envelope: the metadata offset that a broker must apply before it responds to its client.
+    COMMITTED_OFFSET(0x4F5D);
 
     private final int number;
 

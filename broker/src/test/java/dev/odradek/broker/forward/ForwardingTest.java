@@ -84,7 +84,7 @@ class ForwardingTest {
         var dispatcher = new RequestDispatcher();
         List<RequestHandler<?, ?>> handlers =
                 new ArrayList<>(ControllerHandlers.of(List.of(), controller, controller));
-        handlers.add(new EnvelopeHandler(dispatcher, _ -> null));
+        handlers.add(new EnvelopeHandler(dispatcher, _ -> null, () -> 0));
         return open(name, dispatcher, handlers);
     }
 
@@ -132,7 +132,8 @@ class ForwardingTest {
                         new PeerChannels(server.peers(), clock, 1),
                         server.peers().loops().getFirst(),
                         clock,
-                        WAIT_MS);
+                        WAIT_MS,
+                        _ -> {});
         dispatcher.install(ControllerHandlers.of(List.of(), channel, channel));
         return server;
     }

@@ -9,6 +9,7 @@ import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /// A channel to the currently active controller, in this process or on another node. A request
 /// follows leadership changes until it gets a response or times out, so callers see a controller
@@ -30,23 +31,28 @@ public final class ActiveController implements ControllerChannel {
     private final TaskQueue queue;
     private final Clock clock;
     private final int sessionTimeoutMs;
+    private final LongConsumer onCommitted;
 
     /// @param local the controller in this process; never called on a node without one
     /// @param queue the task queue to which the state of requests in flight is confined
     /// @param sessionTimeoutMs `broker.session.timeout.ms`
+    /// @param onCommitted called on `queue` just before each response from another node is passed
+    ///   on, with the last metadata offset that it has committed, or a negative number if unknown
     public ActiveController(
             LeaderView leader,
             ControllerChannel local,
             PeerChannels channels,
             TaskQueue queue,
             Clock clock,
-            int sessionTimeoutMs) {
+            int sessionTimeoutMs,
+            LongConsumer onCommitted) {
         this.leader = leader;
         this.local = local;
         this.channels = channels;
         this.queue = queue;
         this.clock = clock;
         this.sessionTimeoutMs = sessionTimeoutMs;
+        this.onCommitted = onCommitted;
     }
 
     @Override
@@ -68,7 +74,16 @@ public final class ActiveController implements ControllerChannel {
     private <Q extends Message, R extends Message> void begin(
             ControllerRequest<Q, R> request, Consumer<R> onResponse) {
         ChannelPurpose purpose = ChannelPurpose.of(request.api().key(), sessionTimeoutMs);
-        new ControllerCall<>(leader, local, channels, queue, clock, purpose, request, onResponse)
+        new ControllerCall<>(
+                        leader,
+                        local,
+                        channels,
+                        queue,
+                        clock,
+                        purpose,
+                        request,
+                        onCommitted,
+                        onResponse)
                 .begin();
     }
 }

@@ -10,6 +10,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
     private final Clock clock;
     private final ChannelPurpose purpose;
     private final ControllerRequest<Q, R> request;
+    private final LongConsumer onCommitted;
     private final Consumer<R> onResponse;
     private final long deadlineNanos;
 
@@ -61,6 +63,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
             Clock clock,
             ChannelPurpose purpose,
             ControllerRequest<Q, R> request,
+            LongConsumer onCommitted,
             Consumer<R> onResponse) {
         this.leader = leader;
         this.local = local;
@@ -69,6 +72,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
         this.clock = clock;
         this.purpose = purpose;
         this.request = request;
+        this.onCommitted = onCommitted;
         this.onResponse = onResponse;
         this.deadlineNanos = clock.nanoTime() + purpose.timeoutMs() * NANOS_PER_MS;
     }
@@ -128,7 +132,10 @@ final class ControllerCall<Q extends Message, R extends Message> {
 
     private void onOutcome(int number, ControllerOutcome<R> outcome) {
         switch (outcome) {
-            case ControllerOutcome.Responded<R>(R response) -> complete(response);
+            case ControllerOutcome.Responded<R>(R response, long committedOffset) -> {
+                onCommitted.accept(committedOffset);
+                complete(response);
+            }
             case ControllerOutcome.Failed<R>(ErrorCode error) -> fail(error);
             case ControllerOutcome.Retry<R>(String reason) -> {
                 if (number == attempts) {

@@ -8,7 +8,14 @@ import dev.odradek.wire.codec.Message;
 /// @param <R> the response
 sealed interface ControllerOutcome<R extends Message> {
     /// The controller responded.
-    record Responded<R extends Message>(R response) implements ControllerOutcome<R> {}
+    ///
+    /// @param committedOffset see [CommittedOffsetTag#read]
+    record Responded<R extends Message>(R response, long committedOffset)
+            implements ControllerOutcome<R> {
+        Responded(R response) {
+            this(response, CommittedOffsetTag.UNKNOWN);
+        }
+    }
 
     /// The controller was not active, or the outcome is unknown. The request must be resent to the
     /// active controller.

@@ -123,14 +123,16 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
                 case NONE ->
                         response == null
                                 ? envelopeFailure("the envelope response contains no data")
-                                : unwrap(forwarded, response);
+                                : unwrap(forwarded, response, CommittedOffsetTag.read(envelope));
                 default -> envelopeFailure(error.toString());
             };
         }
 
-        private ControllerOutcome<R> unwrap(ForwardedRequest<Q, R> forwarded, byte[] response) {
+        private ControllerOutcome<R> unwrap(
+                ForwardedRequest<Q, R> forwarded, byte[] response, long committedOffset) {
             try {
-                return new ControllerOutcome.Responded<>(forwarded.response(response));
+                return new ControllerOutcome.Responded<>(
+                        forwarded.response(response), committedOffset);
             } catch (MalformedMessageException e) {
                 return envelopeFailure(String.valueOf(e.getMessage()));
             }

@@ -26,6 +26,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -44,16 +45,20 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
 
     private final RequestDispatcher dispatcher;
     private final Function<String, @Nullable PrincipalBuilderAuthenticators> principalBuilders;
+    private final LongSupplier committedOffset;
 
     /// @param dispatcher the dispatcher in which this handler is installed
     /// @param principalBuilders returns the custom principal builder of a listener, or null if it
     ///   has none; it deserializes the principal that the forwarding broker serialized with the
     ///   same builder class
+    /// @param committedOffset supplies the offset of the last committed metadata record
     public EnvelopeHandler(
             RequestDispatcher dispatcher,
-            Function<String, @Nullable PrincipalBuilderAuthenticators> principalBuilders) {
+            Function<String, @Nullable PrincipalBuilderAuthenticators> principalBuilders,
+            LongSupplier committedOffset) {
         this.dispatcher = dispatcher;
         this.principalBuilders = principalBuilders;
+        this.committedOffset = committedOffset;
     }
 
     @Override
@@ -128,7 +133,10 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
                     client,
                     request,
                     context.receivedNanos(),
-                    new EmbeddedResponseSlot(responder, dispatcher.heap().responseBytesMax()));
+                    new EmbeddedResponseSlot(
+                            responder,
+                            dispatcher.heap().responseBytesMax(),
+                            CommittedOffsetTag.isRequested(envelope) ? committedOffset : null));
         }
     }
 
@@ -137,7 +145,12 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
     }
 
     /// Wraps the response to the embedded request in the envelope response.
-    private record EmbeddedResponseSlot(Responder<EnvelopeResponse> responder, int responseBytesMax)
+    ///
+    /// @param committedOffset null unless the broker has requested it
+    private record EmbeddedResponseSlot(
+            Responder<EnvelopeResponse> responder,
+            int responseBytesMax,
+            @Nullable LongSupplier committedOffset)
             implements ResponseSlot {
         @Override
         public void onRequestStart(RequestContext context, Message request) {
@@ -167,7 +180,11 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
                 reject(responder, ErrorCode.UNKNOWN_SERVER_ERROR);
                 return;
             }
-            responder.sendEnvelope(new EnvelopeResponse().responseData(payload), response);
+            var envelope = new EnvelopeResponse().responseData(payload);
+            if (committedOffset != null) {
+                CommittedOffsetTag.write(envelope, committedOffset.getAsLong());
+            }
+            responder.sendEnvelope(envelope, response);
         }
 
         @Override

@@ -41,7 +41,7 @@ final class ForwardedRequest<Q extends Message, R extends Message>
 
     @Override
     public EnvelopeRequest build(short envelopeVersion) {
-        return Envelope.wrap(api, version, origin, request);
+        return CommittedOffsetTag.request(Envelope.wrap(api, version, origin, request));
     }
 
     /// Decodes the controller's response.

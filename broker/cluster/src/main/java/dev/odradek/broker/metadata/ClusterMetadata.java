@@ -38,6 +38,7 @@ public final class ClusterMetadata implements AutoCloseable {
     private final MetadataPublisher publisher;
     private final MeasuredListener follower;
     private @Nullable Controller controller;
+    private volatile long reportedOffset = -1;
 
     /// Decides whether this release can serve the node's directories, before anything is written.
     @FunctionalInterface
@@ -194,10 +195,22 @@ public final class ClusterMetadata implements AutoCloseable {
     /// Returns a future that completes when this node has applied everything that it currently
     /// knows to be committed.
     public CompletableFuture<Void> appliedAllCommitted() {
+        return publisher.whenApplied(committedOffset());
+    }
+
+    /// Returns the offset of the last record that this node knows to be committed. May be called on
+    /// any thread.
+    public long committedOffset() {
         Controller own = controller;
-        long known = quorum.highWatermark() - 1;
-        return publisher.whenApplied(
-                own != null && own.isActive() ? own.committedImage().provenance().offset() : known);
+        return own != null && own.isActive()
+                ? own.committedImage().provenance().offset()
+                : Math.max(quorum.highWatermark() - 1, reportedOffset);
+    }
+
+    /// Records the committed offset that the active controller has reported in a response. It
+    /// replaces even a higher one, because controllers can be restored from older metadata.
+    public void onReportedCommit(long offset) {
+        reportedOffset = offset;
     }
 
     /// Starts participating in the quorum, as a voter or an observer.

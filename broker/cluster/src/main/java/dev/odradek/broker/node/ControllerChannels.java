@@ -38,7 +38,8 @@ public record ControllerChannels(ControllerChannel active, ControllerChannel awa
                         remote,
                         loop,
                         node.clock(),
-                        config.get(NodeSettings.BROKER_SESSION_TIMEOUT_MS));
+                        config.get(NodeSettings.BROKER_SESSION_TIMEOUT_MS),
+                        node.metadata()::onReportedCommit);
         return new ControllerChannels(
                 active,
                 ControllerChannel.awaitingApplied(

@@ -63,7 +63,8 @@ class ActiveControllerTest {
                     new PeerChannels(peers, clock, 1),
                     loop,
                     clock,
-                    SESSION_MS);
+                    SESSION_MS,
+                    _ -> {});
 
     private List<QuorumEndpoint> endpoints() {
         return leader.isKnown()

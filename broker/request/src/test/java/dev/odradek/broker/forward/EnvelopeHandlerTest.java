@@ -47,7 +47,7 @@ class EnvelopeHandlerTest {
             new TestConnection(
                     new SimTasks(new SimClock(), new Random(1)), ListenerRole.CONTROLLER);
     private final RequestDispatcher dispatcher = new RequestDispatcher();
-    private final EnvelopeHandler handler = new EnvelopeHandler(dispatcher, _ -> null);
+    private final EnvelopeHandler handler = new EnvelopeHandler(dispatcher, _ -> null, () -> 0);
     private final List<RequestContext> contexts = new ArrayList<>();
     private ErrorCode handlerError = ErrorCode.NONE;
 

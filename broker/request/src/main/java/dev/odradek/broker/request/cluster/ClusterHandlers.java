@@ -35,7 +35,9 @@ public final class ClusterHandlers implements NodePart {
     @Override
     public List<RequestHandler<?, ?>> handlers() {
         List<RequestHandler<?, ?>> handlers = new ArrayList<>();
-        handlers.add(new EnvelopeHandler(node.dispatcher(), principals::clients));
+        handlers.add(
+                new EnvelopeHandler(
+                        node.dispatcher(), principals::clients, node.metadata()::committedOffset));
         handlers.addAll(
                 QuorumHandlers.of(node.metadata().quorum().requests(), controller.active()));
         handlers.replaceAll(each ->
