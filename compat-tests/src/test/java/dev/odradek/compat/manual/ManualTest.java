@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
@@ -28,6 +29,7 @@ class ManualTest {
             Pattern.compile("(?s)- alert: (\\w+).*?runbook_url: (\\S+)");
     private static final Pattern ALERT_ROW =
             Pattern.compile("(?m)^\\| `(\\w+)` \\| \\[.+]\\((.+)\\)");
+    private static final Pattern CLASS_NAME = Pattern.compile("`([A-Z][a-z]\\w+)[`#]");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?m)^\\| `([^`]+)`");
 
@@ -149,6 +151,33 @@ class ManualTest {
         assertThat(fragments)
                 .isNotEmpty()
                 .filteredOn(fragment -> sources.indexOf(fragment) < 0)
+                .isEmpty();
+    }
+
+    @Test
+    void shortcutsNameClassesThatExist() throws IOException {
+        var sources = new HashSet<String>();
+        for (String module :
+                List.of(
+                        "base",
+                        "wire",
+                        "log",
+                        "raft",
+                        "groups",
+                        "broker",
+                        "cluster-simulation",
+                        "compat-tests/src")) {
+            files(ROOT.resolve(module), ".java")
+                    .forEach(file -> sources.add(file.getFileName().toString()));
+        }
+
+        assertThat(
+                        CLASS_NAME
+                                .matcher(read(DOCS.resolve("internals/shortcuts.md")))
+                                .results()
+                                .map(name -> name.group(1) + ".java"))
+                .isNotEmpty()
+                .filteredOn(file -> !sources.contains(file))
                 .isEmpty();
     }
 
