@@ -11,12 +11,14 @@ final class PartitionNotifier {
     private final PartitionListeners listeners = new PartitionListeners();
     private final PartitionListeners endListeners = new PartitionListeners();
 
+    /// Listeners go first, because the request that follows an acknowledged write may be a fetch
+    /// whose session reads only the partitions that have notified it.
     void notifyCompleted(Completed completed) {
-        OffsetWaiters.notifyWaiters(completed.waiters(), completed.result());
         if (completed.committedBytes() > 0) {
             listeners.progress(completed.committedBytes());
             endListeners.offsetsChanged();
         }
+        OffsetWaiters.notifyWaiters(completed.waiters(), completed.result());
     }
 
     /// @param bound the offset up to which `listener` reads; with LOG_END it is notified of
