@@ -45,8 +45,11 @@ class OwnChangesTest extends SettingsFixture {
                         .resourceName(resource.name())
                         .configs(List.of(new AlterableConfig().name(name).value(value)));
         var request = new IncrementalAlterConfigsRequest().resources(List.of(change));
+        long startMs = nowMs();
         var response = call(connection, Apis.INCREMENTAL_ALTER_CONFIGS, 1, request);
 
+        // The broker must not learn of the commit only when its fetch expires, after 500 ms.
+        assertThat(nowMs() - startMs).isLessThan(100);
         assertError(response.responses().getFirst().errorCode(), ErrorCode.NONE);
         assertThat(describe(connection, resource, name)).as("%s", resource).isEqualTo(value);
     }
