@@ -4,6 +4,7 @@ import dev.odradek.groups.classic.ClassicGroupSettings;
 import dev.odradek.groups.heartbeat.MemberEpochs;
 import dev.odradek.groups.offsets.GroupOffsets;
 import dev.odradek.groups.shard.OperationTable;
+import dev.odradek.groups.shard.ReadKind;
 import dev.odradek.groups.share.ShareGroupOffsets;
 import dev.odradek.groups.streams.DescriptionUpdates;
 import dev.odradek.groups.streams.StreamsSettings;
@@ -68,10 +69,11 @@ public final class GroupOperations {
                 .checkedBy((q, _) -> checkGroupId(q.groupId()))
                 .failingWith((_, _, error) -> new LeaveGroupResponse().errorCode(error.code()));
         table.on(
-                Apis.DESCRIBE_GROUPS,
-                q -> q.groups().getFirst(),
-                (shard, client, q, _) ->
-                        shard.classic().describeGroups().describe(q, client.apiVersion()));
+                        Apis.DESCRIBE_GROUPS,
+                        q -> q.groups().getFirst(),
+                        (shard, client, q, _) ->
+                                shard.classic().describeGroups().describe(q, client.apiVersion()))
+                .reading(ReadKind.OVERVIEW);
 
         table.on(
                         Apis.CONSUMER_GROUP_HEARTBEAT,
@@ -83,14 +85,16 @@ public final class GroupOperations {
                 .withFastPath(
                         (shard, client, q) -> shard.consumer().fastPath().tryRespond(client, q));
         table.on(
-                Apis.CONSUMER_GROUP_DESCRIBE,
-                q -> q.groupIds().getFirst(),
-                (shard, _, q, _) -> shard.consumer().describe().describe(q));
+                        Apis.CONSUMER_GROUP_DESCRIBE,
+                        q -> q.groupIds().getFirst(),
+                        (shard, _, q, _) -> shard.consumer().describe().describe(q))
+                .reading(ReadKind.OVERVIEW);
 
         addShareGroups(table);
         addStreamsGroups(table, settings.streams());
 
-        table.onEveryShard(Apis.LIST_GROUPS, (shard, _, q, _) -> shard.list(q));
+        table.onEveryShard(Apis.LIST_GROUPS, (shard, _, q, _) -> shard.list(q))
+                .reading(ReadKind.OVERVIEW);
         table.onDeferred(
                 Apis.DELETE_GROUPS,
                 q -> q.groupsNames().getFirst(),
@@ -119,6 +123,7 @@ public final class GroupOperations {
                         Apis.OFFSET_FETCH,
                         q -> q.groups().getFirst().groupId(),
                         (shard, _, q, _) -> shard.offsets().fetch(q))
+                .reading(ReadKind.EXACT)
                 .failingWith(GroupOffsets::fetchError);
         table.on(
                         Apis.OFFSET_DELETE,
@@ -139,10 +144,11 @@ public final class GroupOperations {
                 .creatingIf((shard, q) ->
                         q.memberEpoch() == MemberEpochs.JOINING && shard.lacksGroup(q.groupId()));
         table.onDeferred(
-                Apis.STREAMS_GROUP_DESCRIBE,
-                q -> q.groupIds().getFirst(),
-                (shard, _, q, future, result) ->
-                        shard.streams().describe().describe(q, future, result));
+                        Apis.STREAMS_GROUP_DESCRIBE,
+                        q -> q.groupIds().getFirst(),
+                        (shard, _, q, future, result) ->
+                                shard.streams().describe().describe(q, future, result))
+                .reading(ReadKind.OVERVIEW);
         table.onDeferred(
                         Apis.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
                         StreamsGroupTopologyDescriptionUpdateRequest::groupId,
@@ -161,13 +167,15 @@ public final class GroupOperations {
                 .creatingIf((shard, q) ->
                         q.memberEpoch() == MemberEpochs.JOINING && shard.lacksGroup(q.groupId()));
         table.on(
-                Apis.SHARE_GROUP_DESCRIBE,
-                q -> q.groupIds().getFirst(),
-                (shard, _, q, _) -> shard.share().describe().describe(q));
+                        Apis.SHARE_GROUP_DESCRIBE,
+                        q -> q.groupIds().getFirst(),
+                        (shard, _, q, _) -> shard.share().describe().describe(q))
+                .reading(ReadKind.OVERVIEW);
         table.on(
-                Apis.DESCRIBE_SHARE_GROUP_OFFSETS,
-                q -> q.groups().getFirst().groupId(),
-                (shard, _, q, _) -> shard.share().offsets().initialized(q));
+                        Apis.DESCRIBE_SHARE_GROUP_OFFSETS,
+                        q -> q.groups().getFirst().groupId(),
+                        (shard, _, q, _) -> shard.share().offsets().initialized(q))
+                .reading(ReadKind.OVERVIEW);
         table.onDeferred(
                         Apis.ALTER_SHARE_GROUP_OFFSETS,
                         AlterShareGroupOffsetsRequest::groupId,

@@ -253,7 +253,7 @@ class CommittedOffsetsTest {
     void respondsAfterCommitIsReplicated() {
         scenario.setAutoCommit(false);
         var pending = scenario.commit(commitRequest("", -1, 1, ""), 9);
-        var read = scenario.sendOffsetFetch(0, false);
+        var read = scenario.sendOffsetFetch(0, true);
         assertThat(pending.isDone()).isFalse();
         assertThat(read.isDone()).isFalse();
 

@@ -151,7 +151,7 @@ class ShardCoreTest {
     }
 
     @Test
-    void readTimesOutAfterTheWriteThatItWaitsForHasTimedOut() {
+    void operationWithoutRecordsTimesOutAfterTheEarlierWriteHasTimedOut() {
         write("a");
         append();
         advance(TIMEOUT_MS);
@@ -161,6 +161,53 @@ class ShardCoreTest {
         advance(TIMEOUT_MS);
 
         assertThat(read.errors).containsExactly(COORDINATOR_NOT_AVAILABLE);
+    }
+
+    @Test
+    void queryShowsEachAppendOnceItIsCommitted() {
+        write("a");
+        append();
+        write("b");
+        append();
+        write("c");
+        assertThat(committedState()).isEmpty();
+
+        core.committed(0, 1);
+        assertThat(committedState()).isEqualTo("a");
+        core.appendFailed(0, ErrorCode.NOT_ENOUGH_REPLICAS);
+        core.committed(0, 2);
+
+        assertThat(committedState()).isEqualTo("ab").isEqualTo(state.get());
+    }
+
+    @Test
+    void changeWithoutARecordIsShownWithTheEarlierRecords() {
+        execute(_ -> state.set("x"));
+        assertThat(committedState()).isEqualTo("x");
+        write("a");
+        append();
+        execute(_ -> state.set("y"));
+        assertThat(committedState()).isEqualTo("x");
+
+        core.committed(0, endOffset);
+
+        assertThat(committedState()).isEqualTo("y");
+    }
+
+    @Test
+    void queryMustNotChangeTheState() {
+        write("a");
+
+        assertThatThrownBy(() ->
+                        core.query(letters -> {
+                            letters.add("b");
+                            return letters;
+                        }))
+                .hasMessageContaining("a read has changed the state");
+    }
+
+    private String committedState() {
+        return core.query(_ -> state.get()).orElseThrow();
     }
 
     @Test

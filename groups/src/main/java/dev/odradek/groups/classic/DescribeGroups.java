@@ -7,7 +7,9 @@ import dev.odradek.wire.message.DescribeGroupsResponse;
 import dev.odradek.wire.message.DescribeGroupsResponse.DescribedGroup;
 import dev.odradek.wire.message.DescribeGroupsResponse.DescribedGroupMember;
 
-/// Handles DescribeGroups.
+/// Handles DescribeGroups. Only the existence of a classic group is read from the committed state.
+/// Its members and its state are the current ones, as in Kafka, because most of their changes have
+/// no record. An assignment takes effect when it is committed.
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager.describeGroups; KIP-1043 (version 6 adds the error and
 /// its message).

@@ -80,7 +80,7 @@ public final class GroupOffsets {
         offsets = new OffsetTable(undo);
         transactions = new OpenTransactions(undo);
         offsetCommit = new OffsetCommit(offsets, settings, topicIds, writesTopicIds);
-        offsetFetch = new OffsetFetch(offsets, transactions, topicIds, writesTopicIds);
+        offsetFetch = new OffsetFetch(undo, offsets, transactions, topicIds, writesTopicIds);
     }
 
     /// Applies an offset commit record.
@@ -255,7 +255,10 @@ public final class GroupOffsets {
                                         request.memberId(), null, request.memberEpoch(), 0, false));
         return switch (error) {
             case NONE -> offsetFetch.fetch(request, requireStable);
-            case GROUP_ID_NOT_FOUND -> OffsetFetch.emptyResponse(request);
+            case GROUP_ID_NOT_FOUND ->
+                    requireStable && offsetFetch.awaitChanges(request.groupId())
+                            ? offsetFetch.fetch(request, true)
+                            : OffsetFetch.emptyResponse(request);
             default ->
                     new OffsetFetchResponseGroup()
                             .groupId(request.groupId())

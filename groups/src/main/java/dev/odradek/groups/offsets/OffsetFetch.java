@@ -1,5 +1,6 @@
 package dev.odradek.groups.offsets;
 
+import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.OffsetOrigin;
 import dev.odradek.wire.TopicPartition;
@@ -14,20 +15,27 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the response to an OffsetFetch whose member has been validated.
+///
+/// A fetch of stable offsets waits for the commits that were in flight for its partitions when it
+/// arrived. If they are overdue, those partitions are unstable, like the ones in an open
+/// transaction: the commit may still take effect, and the consumer would repeat records.
 final class OffsetFetch {
     private static final long NO_OFFSET = -1;
     private static final int GROUP_ERROR_SINCE = 2;
 
+    private final UndoLog undo;
     private final OffsetTable offsets;
     private final OpenTransactions transactions;
     private final Function<String, Uuid> topicIds;
     private final BooleanSupplier recordsOrigins;
 
     OffsetFetch(
+            UndoLog undo,
             OffsetTable offsets,
             OpenTransactions transactions,
             Function<String, Uuid> topicIds,
             BooleanSupplier recordsOrigins) {
+        this.undo = undo;
         this.recordsOrigins = recordsOrigins;
         this.topicIds = topicIds;
         this.offsets = offsets;
@@ -104,7 +112,9 @@ final class OffsetFetch {
             for (int index : topic.partitionIndexes()) {
                 var partition = new TopicPartition(topic.name(), index);
                 CommittedOffset committed = offsets.get(groupId, partition);
-                if (requireStable && transactions.has(groupId, partition)) {
+                if (requireStable
+                        && (awaitChanges(groupId, partition)
+                                || transactions.has(groupId, partition))) {
                     addUnstable(topicResponse, index);
                 } else if (committed != null && isForOtherTopicId(committed, topicId)) {
                     add(topicResponse, index, null);
@@ -118,6 +128,10 @@ final class OffsetFetch {
 
     private OffsetFetchResponseGroup fetchAll(String groupId, boolean requireStable) {
         var topics = new LinkedHashMap<String, OffsetFetchResponseTopics>();
+        if (requireStable) {
+            // Includes the partitions that are about to get their first offset.
+            awaitChanges(groupId);
+        }
         offsets.of(groupId)
                 .forEach((partition, committed) -> {
                     if (!committed.matches(topicIds.apply(partition.topic()))) {
@@ -126,7 +140,9 @@ final class OffsetFetch {
                     var topicResponse =
                             topics.computeIfAbsent(
                                     partition.topic(), name -> topic(name, Uuid.ZERO));
-                    if (requireStable && transactions.has(groupId, partition)) {
+                    if (requireStable
+                            && (awaitChanges(groupId, partition)
+                                    || transactions.has(groupId, partition))) {
                         addUnstable(topicResponse, partition.partition());
                     } else {
                         add(topicResponse, partition.partition(), committed);
@@ -135,6 +151,21 @@ final class OffsetFetch {
         var response = new OffsetFetchResponseGroup().groupId(groupId);
         response.topics().addAll(topics.values());
         return response;
+    }
+
+    /// Like [UndoLog#awaitChanges], for all offsets of a group.
+    boolean awaitChanges(String groupId) {
+        return undo.awaitChanges(() -> {
+            offsets.size(groupId);
+            transactions.has(groupId);
+        });
+    }
+
+    private boolean awaitChanges(String groupId, TopicPartition partition) {
+        return undo.awaitChanges(() -> {
+            offsets.get(groupId, partition);
+            transactions.has(groupId, partition);
+        });
     }
 
     /// Returns whether the offset was committed for an earlier topic with the same name.

@@ -106,6 +106,11 @@ final class OffsetTable {
         return offsets == null ? Map.of() : offsets.view();
     }
 
+    /// Returns the number of a group's offsets.
+    int size(String groupId) {
+        return of(groupId).size();
+    }
+
     /// Returns the number of offsets across all groups.
     int size() {
         return groups.view().values().stream().mapToInt(UndoMap::size).sum();

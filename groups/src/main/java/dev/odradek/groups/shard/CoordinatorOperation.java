@@ -3,6 +3,7 @@ package dev.odradek.groups.shard;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,8 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
     private BiPredicate<S, Q> createsKey = (_, _) -> false;
     private Api.ErrorReplyFactory<Q, R> errorResponse;
     private ErrorCode tooLargeError = ErrorCode.UNKNOWN_SERVER_ERROR;
+    private @Nullable Function<Q, ReadKind> readKind;
+    private @Nullable BiConsumer<S, Q> lookups;
 
     CoordinatorOperation(Api<Q, R> api, Function<Q, String> key, Handler<S, Q, R> handler) {
         this.key = key;
@@ -54,6 +57,26 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
     /// table.
     public CoordinatorOperation<S, Q, R> checkedBy(Check<Q> newCheck) {
         check = newCheck;
+        return this;
+    }
+
+    /// Declares that the handler only reads, so that it runs on the committed state. Call only
+    /// while building the table.
+    public CoordinatorOperation<S, Q, R> reading(ReadKind kind) {
+        return reading(_ -> kind);
+    }
+
+    /// Like [#reading(ReadKind)], for an API whose kind depends on the request.
+    public CoordinatorOperation<S, Q, R> reading(Function<Q, ReadKind> kind) {
+        readKind = kind;
+        return this;
+    }
+
+    /// Declares that the response depends only on the entries that `newLookups` accesses. A request
+    /// that writes nothing then waits for earlier records only if those entries have uncommitted
+    /// changes. Call only while building the table.
+    public CoordinatorOperation<S, Q, R> dependingOnlyOn(BiConsumer<S, Q> newLookups) {
+        lookups = newLookups;
         return this;
     }
 
@@ -112,8 +135,18 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
             Q request,
             ResponseFuture<R> future,
             CoordinatorResult result) {
+        if (readKind != null) {
+            result.read(
+                    readKind.apply(request),
+                    future,
+                    () -> handler.handle(shard, client, request, future, result));
+            return;
+        }
         result.tooLargeError(tooLargeError);
         handler.handle(shard, client, request, future, result);
+        if (lookups instanceof BiConsumer<S, Q> dependencies) {
+            result.respondIfCommitted(() -> dependencies.accept(shard, request));
+        }
     }
 
     /// Builds the response for a request that failed without a response from the shard.

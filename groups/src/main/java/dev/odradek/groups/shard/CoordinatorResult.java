@@ -32,16 +32,23 @@ public final class CoordinatorResult {
     }
 
     private final long nowMs;
+    private final ShardReads<?> reads;
+    private final long start;
     private final List<Appended> records = new ArrayList<>();
     private final List<Response<?>> responses = new ArrayList<>();
     private final List<Timer> timers = new ArrayList<>();
     private final List<CommitCallback> callbacks = new ArrayList<>();
     private final List<String> logLines = new ArrayList<>();
     private boolean maySplit;
+    private boolean waitsForCommit = true;
+    private ShardReads.@Nullable Postponement postponement;
     private ErrorCode tooLargeError = ErrorCode.UNKNOWN_SERVER_ERROR;
 
-    CoordinatorResult(long nowMs) {
+    /// @param start the position of the undo log when the operation first ran
+    CoordinatorResult(long nowMs, ShardReads<?> reads, long start) {
         this.nowMs = nowMs;
+        this.reads = reads;
+        this.start = start;
     }
 
     /// Returns the wall-clock time of the operation, in milliseconds.
@@ -102,6 +109,32 @@ public final class CoordinatorResult {
     /// Like [#complete], but sends the API's error response.
     public void fail(ResponseFuture<?> future, ErrorCode error) {
         responses.add(new Response<>(future, null, error));
+    }
+
+    /// Sends the responses without waiting for the records of earlier operations, because they
+    /// contain only committed state. Has no effect if the operation has records or callbacks.
+    public void respondWithoutWaiting() {
+        waitsForCommit = false;
+    }
+
+    /// Like [#respondWithoutWaiting], if all entries that `lookups` accesses are committed.
+    void respondIfCommitted(Runnable lookups) {
+        if (records.isEmpty() && reads.areCommitted(lookups)) {
+            respondWithoutWaiting();
+        }
+    }
+
+    /// Runs the body of a read, which adds only responses. See [ShardReads].
+    void read(ReadKind kind, ResponseFuture<?> future, Runnable body) {
+        postponement = reads.read(kind, future, body, start, this);
+    }
+
+    ShardReads.@Nullable Postponement postponement() {
+        return postponement;
+    }
+
+    boolean waitsForCommit() {
+        return waitsForCommit || !records.isEmpty() || !callbacks.isEmpty();
     }
 
     /// Replaces each response that is not `admitted` with an error, unless the operation has an

@@ -8,7 +8,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one shard of a coordinator, with no log, clock or thread of its own. It applies the results
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// them in batches that end only where [#pendingUnitEnd] allows, and reports the outcome through
 /// [#appended] or [#appendFailed]. A response waits until all earlier records are committed
 /// ([#committed]), and is sent immediately if no records are pending or in flight. A client
-/// therefore never sees state that a failover could roll back.
+/// therefore never sees state that a failover could roll back. Reads do not wait like that, because
+/// [ShardReads] runs them on the committed state.
 ///
 /// The in-memory state already includes the pending records, which are not in the log yet. If they
 /// cannot be appended, the replayed changes are undone, and the shard handles any other changes in
@@ -39,13 +42,27 @@ public final class ShardCore<S extends CoordinatorShard> {
 
     /// Responses and callbacks that wait for the log to be committed up to `untilOffset`,
     /// exclusive.
-    private record InFlight(
-            long untilOffset,
-            long deadlineMs,
-            List<CoordinatorResult.Response<?>> responses,
-            List<CommitCallback> callbacks) {
-        InFlight dueBy(long latestMs) {
-            return new InFlight(untilOffset, Math.min(deadlineMs, latestMs), responses, callbacks);
+    private static final class InFlight {
+        final long untilOffset;
+        final long sizeBytes;
+        final List<CoordinatorResult.Response<?>> responses;
+        final List<CommitCallback> callbacks;
+
+        /// The position in the undo log after the changes that are committed with these records.
+        long untilChange;
+
+        long deadlineMs;
+        boolean isOverdue;
+
+        InFlight(
+                long untilOffset,
+                long sizeBytes,
+                List<CoordinatorResult.Response<?>> responses,
+                List<CommitCallback> callbacks) {
+            this.untilOffset = untilOffset;
+            this.sizeBytes = sizeBytes;
+            this.responses = responses;
+            this.callbacks = callbacks;
         }
     }
 
@@ -60,6 +77,12 @@ public final class ShardCore<S extends CoordinatorShard> {
 
     private static final long NO_TRANSACTION = -1;
 
+    /// The size of the overdue records at which the shard [is backlogged][#isBacklogged].
+    private static final long OVERDUE_BYTES_MAX = 1024 * 1024;
+
+    /// The size that an append counts as, in addition to its records.
+    private static final long APPEND_BYTES = 64;
+
     private static final TimerKey COMMIT_TIMEOUT = new CommitTimeout();
     private static final ErrorCode TIMED_OUT = AppendErrors.toClient(ErrorCode.REQUEST_TIMED_OUT);
 
@@ -68,6 +91,7 @@ public final class ShardCore<S extends CoordinatorShard> {
     private final CoordinatorTimer timers;
     private final RecordCodec codec;
     private final Limits limits;
+    private final ShardReads<S> reads;
 
     private Phase phase = Phase.LOADING;
     private long nextOffset;
@@ -82,6 +106,7 @@ public final class ShardCore<S extends CoordinatorShard> {
     private List<CoordinatorResult.Response<?>> pendingResponses = new ArrayList<>();
     private List<CommitCallback> pendingCallbacks = new ArrayList<>();
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
+    private long overdueBytes;
 
     /// @param undo the undo log in which `shard` records its changes
     public ShardCore(
@@ -91,6 +116,19 @@ public final class ShardCore<S extends CoordinatorShard> {
         this.timers = timers;
         this.codec = codec;
         this.limits = limits;
+        reads = new ShardReads<>(undo, () -> overdueBytes > 0);
+    }
+
+    /// Reports that the next batch to be replayed is above the high watermark, so that its changes
+    /// are hidden from reads until it is committed. If such batches are not reported, every read
+    /// waits until the whole log is committed.
+    ///
+    /// @param untilOffset the offset after the batch
+    public void replayUncommitted(long untilOffset) {
+        Invariant.check(phase == Phase.LOADING, "cannot replay into a shard in phase %s", phase);
+        undo.startRecording();
+        keepChanges();
+        inFlight.add(new InFlight(untilOffset, 0, new ArrayList<>(), new ArrayList<>()));
     }
 
     public void replay(long offset, long producerId, CoordinatorRecord record) {
@@ -112,11 +150,16 @@ public final class ShardCore<S extends CoordinatorShard> {
         phase = Phase.ACTIVE;
         nextOffset = logEndOffset;
         this.committedUntil = committedUntil;
-        undo.setRecording(true);
+        keepChanges();
         if (committedUntil < logEndOffset) {
             CoordinatorMoment.SHARD_LOADED_UNCOMMITTED.reach();
-            awaitCommit(nowMs, List.of(), List.of());
+            reads.inherit();
+            timers.schedule(COMMIT_TIMEOUT, limits.commitTimeoutMs());
+            inFlight.forEach(loaded -> loaded.deadlineMs = nowMs + limits.commitTimeoutMs());
+            awaitCommit(nowMs);
         }
+        undo.startRecording();
+        completeCommitted(nowMs);
         CoordinatorMoment.SHARD_LOADED.reach();
         execute(nowMs, (_, result) -> shard.onLoaded(result));
     }
@@ -124,7 +167,18 @@ public final class ShardCore<S extends CoordinatorShard> {
     /// Runs an operation on the shard. If it throws, its replayed changes are undone and the
     /// exception propagates to the caller, which must send the response.
     public void execute(long nowMs, BiConsumer<S, CoordinatorResult> action) {
-        execute(nowMs, NO_TRANSACTION, action);
+        execute(nowMs, NO_TRANSACTION, undo.mark(), action);
+    }
+
+    /// Runs a query on the committed state, without waiting for any change.
+    ///
+    /// @return the result, or empty if that state is not known yet after a failover
+    public <T> Optional<T> query(Function<S, T> query) {
+        var results = new ArrayList<T>(1);
+        if (reads.isCommittedStateKnown()) {
+            undo.readCommitted(0, 0, () -> results.add(query.apply(shard)));
+        }
+        return results.stream().findFirst();
     }
 
     /// Like [#execute(long, BiConsumer)], for records that belong to a producer's transaction.
@@ -133,7 +187,7 @@ public final class ShardCore<S extends CoordinatorShard> {
     public void executeInTransaction(
             long nowMs, long producerId, BiConsumer<S, CoordinatorResult> action) {
         Invariant.check(pending.isEmpty(), "transactional records must form a batch of their own");
-        execute(nowMs, producerId, action);
+        execute(nowMs, producerId, undo.mark(), action);
     }
 
     /// Tries to serve a request that changes no state on the fast path. May be called on any thread
@@ -148,11 +202,13 @@ public final class ShardCore<S extends CoordinatorShard> {
                 : null;
     }
 
-    private void execute(long nowMs, long producerId, BiConsumer<S, CoordinatorResult> action) {
+    /// @param start the position of the undo log when the operation first ran
+    private void execute(
+            long nowMs, long producerId, long start, BiConsumer<S, CoordinatorResult> action) {
         Invariant.check(
                 phase == Phase.ACTIVE, "cannot run an operation on a shard in phase %s", phase);
-        var result = new CoordinatorResult(nowMs);
-        int mark = undo.mark();
+        var result = new CoordinatorResult(nowMs, reads, start);
+        long mark = undo.mark();
         int pendingBefore = pending.size();
         try {
             action.accept(shard, result);
@@ -161,6 +217,9 @@ public final class ShardCore<S extends CoordinatorShard> {
             undo.revertTo(mark);
             dropPendingFrom(pendingBefore);
             throw e;
+        }
+        if (result.postponement() instanceof ShardReads.Postponement read) {
+            reads.await(read, start, action);
         }
     }
 
@@ -174,7 +233,7 @@ public final class ShardCore<S extends CoordinatorShard> {
                 phase == Phase.ACTIVE, "cannot end a transaction on a shard in phase %s", phase);
         Invariant.check(
                 pending.isEmpty(), "pending records must be appended before a transaction marker");
-        int mark = undo.mark();
+        long mark = undo.mark();
         try {
             shard.replayMarker(producerId, committed);
         } catch (RuntimeException | Error e) {
@@ -234,11 +293,7 @@ public final class ShardCore<S extends CoordinatorShard> {
                 lastOffsetMin,
                 lastOffset);
         nextOffset = lastOffset + 1;
-        undo.clear();
-        List<CoordinatorResult.Response<?>> responses = pendingResponses;
-        List<CommitCallback> callbacks = pendingCallbacks;
-        clearPending();
-        awaitCommit(nowMs, responses, callbacks);
+        awaitCommit(nowMs);
         completeCommitted(nowMs);
     }
 
@@ -249,6 +304,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         Invariant.check(isPending(), "a failed append was reported while nothing was pending");
         ErrorCode error = AppendErrors.toClient(cause);
         undo.revertTo(0);
+        reads.onReverted();
         CoordinatorMoment.SHARD_WRITE_REVERTED.reach();
         List<CoordinatorResult.Response<?>> responses = pendingResponses;
         List<CommitCallback> callbacks = pendingCallbacks;
@@ -257,6 +313,7 @@ public final class ShardCore<S extends CoordinatorShard> {
             runCallbacks(nowMs, callbacks, error);
         } finally {
             responses.forEach(response -> response.future().fail(error));
+            resumeReads(nowMs);
         }
     }
 
@@ -278,19 +335,20 @@ public final class ShardCore<S extends CoordinatorShard> {
             return;
         }
         CoordinatorMoment.SHARD_UNLOADING.reach();
-        var result = new CoordinatorResult(nowMs);
+        var result = new CoordinatorResult(nowMs, reads, undo.mark());
         try {
             shard.onUnloaded(result);
         } finally {
             result.responses().forEach(CoordinatorResult.Response::send);
             pendingResponses.forEach(response -> response.future().fail(ErrorCode.NOT_COORDINATOR));
             for (InFlight waiting : inFlight) {
-                waiting.responses()
-                        .forEach(response -> response.future().fail(ErrorCode.NOT_COORDINATOR));
+                waiting.responses.forEach(
+                        response -> response.future().fail(ErrorCode.NOT_COORDINATOR));
             }
             clearPending();
             inFlight.clear();
-            undo.clear();
+            reads.failAll(ErrorCode.NOT_COORDINATOR);
+            undo.committed(undo.appended());
             timers.cancel(COMMIT_TIMEOUT);
         }
     }
@@ -300,13 +358,19 @@ public final class ShardCore<S extends CoordinatorShard> {
         return shard.heapBytes();
     }
 
+    /// Returns whether so many records have missed their commit timeout that the caller must fail
+    /// further appends. That bounds the memory of the values that they have overwritten.
+    public boolean isBacklogged() {
+        return overdueBytes >= OVERDUE_BYTES_MAX;
+    }
+
     /// Returns whether records or a marker are waiting to be appended.
     public boolean isPending() {
         return !pending.isEmpty() || !pendingResponses.isEmpty();
     }
 
     /// @param mark the position of the undo log before the operation
-    private void apply(CoordinatorResult result, long producerId, int mark) {
+    private void apply(CoordinatorResult result, long producerId, long mark) {
         List<EncodedRecord> encoded = encode(result);
         boolean isOneUnit = encoded.isEmpty() || limits.batch().surelyFits(encoded);
         for (CoordinatorResult.Timer timer : result.timers()) {
@@ -331,15 +395,29 @@ public final class ShardCore<S extends CoordinatorShard> {
             pending.add(encoded.get(i));
             pendingBytes += encoded.get(i).sizeBytes();
         }
-        if (!pending.isEmpty()) {
+        if (pending.isEmpty() && undo.mark() > mark) {
+            keepChanges();
+        }
+        if (!result.waitsForCommit()) {
+            result.responses().forEach(CoordinatorResult.Response::send);
+        } else if (!pending.isEmpty()) {
             pendingCallbacks.addAll(result.callbacks());
             pendingResponses.addAll(result.responses());
         } else if (!inFlight.isEmpty()) {
-            inFlight.getLast().callbacks().addAll(result.callbacks());
-            inFlight.getLast().responses().addAll(result.responses());
+            inFlight.getLast().callbacks.addAll(result.callbacks());
+            inFlight.getLast().responses.addAll(result.responses());
         } else {
             runCallbacks(result.nowMs(), result.callbacks(), ErrorCode.NONE);
             result.responses().forEach(CoordinatorResult.Response::send);
+        }
+    }
+
+    /// Ties the latest changes, which have no pending record, to the commit of the earlier records.
+    private void keepChanges() {
+        if (inFlight.isEmpty()) {
+            undo.committed(undo.appended());
+        } else {
+            inFlight.getLast().untilChange = undo.appended();
         }
     }
 
@@ -370,35 +448,43 @@ public final class ShardCore<S extends CoordinatorShard> {
         return true;
     }
 
-    private void awaitCommit(
-            long nowMs,
-            List<CoordinatorResult.Response<?>> responses,
-            List<CommitCallback> callbacks) {
-        long deadlineMs = nowMs + limits.commitTimeoutMs();
+    /// Moves everything that is pending to the records in flight.
+    private void awaitCommit(long nowMs) {
         if (inFlight.isEmpty() && committedUntil < nextOffset) {
             timers.schedule(COMMIT_TIMEOUT, limits.commitTimeoutMs());
         }
-        inFlight.add(
+        var appended =
                 new InFlight(
                         nextOffset,
-                        deadlineMs,
-                        new ArrayList<>(responses),
-                        new ArrayList<>(callbacks)));
+                        APPEND_BYTES + pendingBytes,
+                        pendingResponses,
+                        pendingCallbacks);
+        appended.untilChange = undo.appended();
+        appended.deadlineMs = nowMs + limits.commitTimeoutMs();
+        inFlight.add(appended);
+        clearPending();
     }
 
     private void completeCommitted(long nowMs) {
         boolean waited = !inFlight.isEmpty();
-        while (!inFlight.isEmpty() && inFlight.getFirst().untilOffset() <= committedUntil) {
+        while (!inFlight.isEmpty() && inFlight.getFirst().untilOffset <= committedUntil) {
             InFlight done = inFlight.removeFirst();
+            undo.committed(done.untilChange);
+            overdueBytes -= done.isOverdue ? done.sizeBytes : 0;
             try {
-                runCallbacks(nowMs, done.callbacks(), ErrorCode.NONE);
+                runCallbacks(nowMs, done.callbacks, ErrorCode.NONE);
             } finally {
-                done.responses().forEach(CoordinatorResult.Response::send);
+                done.responses.forEach(CoordinatorResult.Response::send);
+                resumeReads(nowMs);
             }
         }
         if (waited && inFlight.isEmpty()) {
             timers.cancel(COMMIT_TIMEOUT);
         }
+    }
+
+    private void resumeReads(long nowMs) {
+        reads.resume((read, start) -> execute(nowMs, NO_TRANSACTION, start, read));
     }
 
     private void runCallbacks(long nowMs, List<CommitCallback> callbacks, ErrorCode error) {
@@ -408,18 +494,18 @@ public final class ShardCore<S extends CoordinatorShard> {
     }
 
     private void failOverdue(long nowMs) {
-        // If the wall clock was set back, the deadlines must not wait for it to catch up.
-        for (int left = inFlight.size(); left > 0; left--) {
-            inFlight.addLast(inFlight.removeFirst().dueBy(nowMs + limits.commitTimeoutMs()));
-        }
         long nextDeadlineMs = Long.MAX_VALUE;
         for (InFlight waiting : inFlight) {
-            if (waiting.deadlineMs() <= nowMs) {
+            // If the wall clock was set back, the deadline must not wait for it to catch up.
+            waiting.deadlineMs = Math.min(waiting.deadlineMs, nowMs + limits.commitTimeoutMs());
+            if (waiting.deadlineMs <= nowMs) {
+                overdueBytes += waiting.isOverdue ? 0 : waiting.sizeBytes;
+                waiting.isOverdue = true;
                 CoordinatorMoment.SHARD_COMMIT_OVERDUE.reach();
-                waiting.responses().forEach(response -> response.future().fail(TIMED_OUT));
-                waiting.responses().clear();
+                waiting.responses.forEach(response -> response.future().fail(TIMED_OUT));
+                waiting.responses.clear();
             } else {
-                nextDeadlineMs = Math.min(nextDeadlineMs, waiting.deadlineMs());
+                nextDeadlineMs = Math.min(nextDeadlineMs, waiting.deadlineMs);
             }
         }
         if (nextDeadlineMs != Long.MAX_VALUE) {
@@ -429,6 +515,7 @@ public final class ShardCore<S extends CoordinatorShard> {
             // in-flight records.
             timers.schedule(COMMIT_TIMEOUT, limits.commitTimeoutMs());
         }
+        resumeReads(nowMs);
     }
 
     private void dropPendingFrom(int index) {

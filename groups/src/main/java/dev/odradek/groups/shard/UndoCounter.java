@@ -1,6 +1,6 @@
 package dev.odradek.groups.shard;
 
-/// A sum whose changes can be undone.
+/// A sum whose changes can be undone. It includes uncommitted changes, even during a read.
 public final class UndoCounter {
     private final UndoLog undo;
     private long value;

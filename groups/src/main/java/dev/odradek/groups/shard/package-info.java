@@ -4,8 +4,9 @@
 /// [dev.odradek.groups.shard.CoordinatorOperation]s defines the requests that it serves. The
 /// outcome of each operation is collected in a [dev.odradek.groups.shard.CoordinatorResult], and
 /// [dev.odradek.groups.shard.ShardCore] defers the responses until the records that they depend on
-/// are committed. The broker's coordinator runtime appends the records, notifies the shard of
-/// commits and runs its timers.
+/// are committed. Reads see only committed state, through the shard's
+/// [dev.odradek.groups.shard.UndoLog]. The broker's coordinator runtime appends the records,
+/// notifies the shard of commits and runs its timers.
 ///
 /// Files: none; the records belong to the internal topic's partition.
 ///

@@ -69,6 +69,7 @@ public final class StreamsGroupDescribe {
                     response.groups()
                             .forEach(group -> attach(outcomes.get(group.groupId()), group));
                     next.complete(future, response);
+                    next.respondWithoutWaiting();
                 },
                 result);
     }

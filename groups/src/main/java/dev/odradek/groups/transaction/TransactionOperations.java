@@ -1,6 +1,7 @@
 package dev.odradek.groups.transaction;
 
 import dev.odradek.groups.shard.OperationTable;
+import dev.odradek.groups.shard.ReadKind;
 import dev.odradek.wire.AddPartitionsToTxnMessages;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AddOffsetsToTxnRequest;
@@ -10,6 +11,7 @@ import dev.odradek.wire.message.EndTxnRequest;
 import dev.odradek.wire.message.EndTxnResponse;
 import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
+import dev.odradek.wire.message.ListTransactionsRequest;
 import java.util.Objects;
 
 /// The table of transaction coordinator operations: for each API, how to find the transactional ID
@@ -42,6 +44,8 @@ public final class TransactionOperations {
                         AddPartitionsToTxnMessages::transactionalId,
                         (shard, client, q, future, result) ->
                                 shard.addPartitions().add(q, client, future, result))
+                .dependingOnlyOn(
+                        (shard, q) -> shard.lacksId(AddPartitionsToTxnMessages.transactionalId(q)))
                 .checkedBy((q, _) -> checkId(AddPartitionsToTxnMessages.transactionalId(q)))
                 .failingWith((q, version, error) -> {
                     ErrorCode reported = ErrorCode.of(fenced(error, version, 2));
@@ -52,6 +56,7 @@ public final class TransactionOperations {
                         AddOffsetsToTxnRequest::transactionalId,
                         (shard, _, q, future, result) ->
                                 shard.addPartitions().addOffsets(q, future, result))
+                .dependingOnlyOn((shard, q) -> shard.lacksId(q.transactionalId()))
                 .checkedBy((q, _) -> checkId(q.transactionalId()))
                 .failingWith((_, version, error) ->
                         new AddOffsetsToTxnResponse().errorCode(fenced(error, version, 2)));
@@ -60,18 +65,27 @@ public final class TransactionOperations {
                         EndTxnRequest::transactionalId,
                         (shard, client, q, future, result) ->
                                 shard.endTxn().end(q, client.apiVersion(), future, result))
+                .dependingOnlyOn((shard, q) -> shard.lacksId(q.transactionalId()))
                 .checkedBy((q, _) -> checkId(q.transactionalId()))
                 .failingWith((_, version, error) ->
                         new EndTxnResponse().errorCode(fenced(error, version, 2)));
         table.onEveryShard(
-                Apis.LIST_TRANSACTIONS,
-                (shard, _, q, result) -> shard.queries().list(q, result.nowMs()));
+                        Apis.LIST_TRANSACTIONS,
+                        (shard, _, q, result) -> shard.queries().list(q, result.nowMs()))
+                .reading(TransactionOperations::kindOf);
         table.on(
                         Apis.DESCRIBE_TRANSACTIONS,
                         q -> q.transactionalIds().getFirst(),
                         (shard, _, q, _) -> shard.queries().describe(q))
+                .reading(ReadKind.EXACT)
                 .checkedBy((q, _) -> checkId(q.transactionalIds().getFirst()));
         return table;
+    }
+
+    /// A search for producer IDs must be exact, because a transaction whose producer it misses is
+    /// considered hanging, and may be aborted.
+    private static ReadKind kindOf(ListTransactionsRequest request) {
+        return request.producerIdFilters().isEmpty() ? ReadKind.OVERVIEW : ReadKind.EXACT;
     }
 
     private static ErrorCode checkId(String transactionalId) {

@@ -10,7 +10,7 @@ class UndoCounterTest {
         var undo = new UndoLog();
         var counter = new UndoCounter(undo);
         counter.add(5);
-        undo.setRecording(true);
+        undo.startRecording();
         counter.add(7);
         counter.add(-2);
         assertThat(counter.get()).isEqualTo(10);

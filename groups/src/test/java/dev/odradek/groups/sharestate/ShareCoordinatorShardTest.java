@@ -46,6 +46,19 @@ class ShareCoordinatorShardTest {
         assertThat(scenario.state(TOPIC, 0)).isNotNull();
     }
 
+    @Test
+    void readsDoNotWaitForAWriteThatIsNotReplicated() {
+        read(0);
+        initialize(1);
+        scenario.stopReplication();
+        var reset = new InitializeShareGroupStateRequest.PartitionData().partition(1);
+        scenario.submit(ShareStateApis.INITIALIZE, TOPIC, reset.stateEpoch(1).startOffset(9));
+
+        var summary = new ReadShareGroupStateSummaryRequest.PartitionData().partition(1);
+        assertThat(scenario.send(ShareStateApis.SUMMARIZE, TOPIC, summary).startOffset()).isZero();
+        assertThat(read(0).errorCode()).isZero();
+    }
+
     private void initialize(int partition) {
         initialize(partition, 0, 0);
     }

@@ -33,6 +33,7 @@ final class ShareScenario {
     private final ScenarioTopics topics = new ScenarioTopics();
     private final List<EncodedRecord> log = new ArrayList<>();
     private ScenarioTimers timers = new ScenarioTimers();
+    private boolean isReplicating = true;
     private long startMs = START_MS;
     private ShareCoordinatorShard shares;
     private ShardCore<ShareCoordinatorShard> shard;
@@ -111,6 +112,11 @@ final class ShareScenario {
         return shares.hasProgress(new SharePartitionKey(GROUP, topicId, partition));
     }
 
+    /// Leaves all further records uncommitted.
+    void stopReplication() {
+        isReplicating = false;
+    }
+
     /// Makes all further appends fail with `error`, or succeed again if it is null.
     void failAppends(@Nullable ErrorCode error) {
         appendError = error;
@@ -164,7 +170,9 @@ final class ShareScenario {
             }
             log.addAll(shard.pending());
             shard.appended(nowMs(), log.size() - 1);
-            shard.committed(nowMs(), log.size());
+            if (isReplicating) {
+                shard.committed(nowMs(), log.size());
+            }
         }
     }
 

@@ -84,6 +84,19 @@ class TopologyDescriptionsTest {
         scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 1, heartbeat("a", -1)).get();
     }
 
+    @Test
+    void describesTheCommittedGroupWhileAJoinIsNotReplicated() {
+        store();
+        scenario.setAutoCommit(false);
+        scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 1, joinRequest("b", counting()));
+
+        var described = describe();
+        plugin.succeed();
+
+        assertThat(described.get().groups().getFirst().members()).hasSize(1);
+        assertThat(described.get().groups().getFirst().topologyDescription()).isNotNull();
+    }
+
     private List<String> groupTypes() {
         return scenario.list(List.of(), List.of()).stream()
                 .map(group -> group.groupType())

@@ -120,6 +120,9 @@ final class TransactionScenario implements TransactionCluster {
                         new ShardCore.Limits(BatchLimit.ofBytes(100_000), 30_000));
         log.addAll(initialLog);
         for (int i = 0; i < log.size(); i++) {
+            if (i >= log.size() - uncommitted) {
+                shard.replayUncommitted(i + 1L);
+            }
             shard.replay(i, -1, log.get(i));
         }
         autoCommit = uncommitted == 0;

@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
 /// Runs a coordinator on this node: hosts one shard per internal topic partition that the node
 /// leads, and routes requests to them.
 ///
-/// Every request receives exactly one response, on any thread, once its changes are committed. If
-/// another node coordinates the request's key, or the shard is still loading, the request receives
-/// the API's error response.
+/// Every request receives exactly one response, on any thread, once its changes are committed. A
+/// read shows the committed state. If another node coordinates the request's key, or the shard is
+/// still loading, the request receives the API's error response.
 ///
 /// @param <S> the shard type
 @OwnedBy("any thread")
@@ -276,7 +276,8 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         return results;
     }
 
-    /// Runs a read-only query on one shard. The result is empty if the shard is unavailable.
+    /// Runs a query on the committed state of one shard. The result is empty if the shard is
+    /// unavailable.
     public <T> CompletableFuture<Optional<T>> query(int partition, Function<S, T> query) {
         ShardDriver<S> driver = shards.get(partition);
         if (driver == null) {
@@ -284,10 +285,10 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         }
         var result = new CompletableFuture<Optional<T>>();
         var response =
-                new ResponseFuture<T>() {
+                new ResponseFuture<Optional<T>>() {
                     @Override
-                    public void complete(T known) {
-                        result.complete(Optional.of(known));
+                    public void complete(Optional<T> known) {
+                        result.complete(known);
                     }
 
                     @Override
@@ -295,7 +296,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                         result.complete(Optional.empty());
                     }
                 };
-        driver.submit(response, (shard, _) -> response.complete(query.apply(shard)));
+        driver.query(response, query);
         return result;
     }
 

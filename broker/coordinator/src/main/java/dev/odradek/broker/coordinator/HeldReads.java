@@ -12,9 +12,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
-/// Counts the heap of the responses that shards contribute to one request. A shard keeps them until
-/// its earlier writes are committed, so a burst of requests that describe a large group could fill
-/// the heap there. A part that does not fit gets an error that clients retry.
+/// Counts the heap of the responses that shards contribute to one request. They are kept until the
+/// last shard has responded, so a burst of requests that describe a large group could fill the
+/// heap. A part that does not fit gets an error that clients retry.
 ///
 /// Thread-safe.
 final class HeldReads {

@@ -31,10 +31,12 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -179,6 +181,11 @@ final class ShardDriver<S extends CoordinatorShard> {
     /// @param future completed by the operation, now or later; fails if the operation cannot run
     void submit(ResponseFuture<?> future, BiConsumer<S, CoordinatorResult> action) {
         enqueueRequest(future, () -> shard.execute(clock.wallMs(), action));
+    }
+
+    /// Submits a [ShardCore#query]. May be called on any thread.
+    <T> void query(ResponseFuture<Optional<T>> future, Function<S, T> query) {
+        enqueueRequest(future, () -> future.complete(shard.query(query)));
     }
 
     /// Like [#submit], for an operation that no client waits for. While the log directory is
@@ -559,6 +566,9 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     private CoordinatorLog.AppendResult append(
             ByteBuf batch, VerificationGuard guard, int transactionVersion) {
+        if (shard.isBacklogged()) {
+            return new CoordinatorLog.AppendResult.Rejected(ErrorCode.NOT_ENOUGH_REPLICAS);
+        }
         long startNanos = clock.nanoTime();
         CoordinatorLog.AppendResult outcome = log.append(batch, guard, transactionVersion);
         meters.appended(startNanos);

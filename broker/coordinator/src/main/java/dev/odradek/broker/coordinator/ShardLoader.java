@@ -27,12 +27,17 @@ final class ShardLoader {
     /// A generous limit; a batch of group records is at most a few megabytes.
     private static final long MAX_DECOMPRESSED_BYTES = 1L << 30;
 
+    /// The number of records above the high watermark up to which the shard also keeps the state
+    /// before them. A high watermark that was lost would otherwise keep the whole log in memory.
+    private static final long UNCOMMITTED_RECORDS_MAX = 50_000;
+
     private final CoordinatorLog log;
     private final ShardCore<?> shard;
     private final RecordCodec codec;
     private final int bufferBytes;
     private final BatchScanner scanner = new BatchScanner();
     private long nextOffset;
+    private long uncommittedFrom = Long.MAX_VALUE;
     private long records;
     private long unknownRecords;
 
@@ -49,6 +54,10 @@ final class ShardLoader {
     /// @throws RuntimeException if the log contains invalid records
     LoadResult load(BooleanSupplier isCanceled) throws IOException {
         nextOffset = log.logStartOffset();
+        long highWatermark = log.highWatermark();
+        if (log.logEndOffset() - highWatermark <= UNCOMMITTED_RECORDS_MAX) {
+            uncommittedFrom = highWatermark;
+        }
         ByteBuf buffer = Unpooled.buffer(Math.min(bufferBytes, 64 * 1024));
         try (var cursor = new RecordCursor(MAX_DECOMPRESSED_BYTES)) {
             while (nextOffset < log.logEndOffset() && !isCanceled.getAsBoolean()) {
@@ -87,6 +96,9 @@ final class ShardLoader {
     }
 
     private void replayBatch(RecordBatchView view, RecordCursor cursor) {
+        if (view.lastOffset() >= uncommittedFrom) {
+            shard.replayUncommitted(view.nextOffset());
+        }
         cursor.open(view);
         while (cursor.next()) {
             if (cursor.offset() < nextOffset) {

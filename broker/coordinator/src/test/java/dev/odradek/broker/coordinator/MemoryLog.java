@@ -1,13 +1,20 @@
 package dev.odradek.broker.coordinator;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.broker.coordinator.CoordinatorLog.AppendResult;
+import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.groups.shard.RecordCodec;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.metadata.FeaturesImage;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +53,31 @@ final class MemoryLog implements CoordinatorLog {
         next.endOffset = endOffset;
         next.highWatermark = endOffset;
         return next;
+    }
+
+    /// Moves the high watermark, which then stays there. Only a new leader's may move back.
+    void commitUntil(long offset) {
+        commits = false;
+        highWatermark = offset;
+        onAdvance.run();
+    }
+
+    /// Returns the records in the order of their offsets.
+    List<CoordinatorRecord> records(RecordCodec recordCodec) {
+        ByteBuf bytes = Unpooled.buffer();
+        read(0, Integer.MAX_VALUE, bytes);
+        var records = new ArrayList<CoordinatorRecord>();
+        var scanner = new BatchScanner().over(bytes);
+        try (var cursor = new RecordCursor(Integer.MAX_VALUE)) {
+            while (scanner.next()) {
+                cursor.open(scanner.batch());
+                while (cursor.next()) {
+                    ByteBuf key = requireNonNull(cursor.key());
+                    records.add(requireNonNull(recordCodec.decode(key, cursor.value())));
+                }
+            }
+        }
+        return records;
     }
 
     void features(FeaturesImage value) {

@@ -45,6 +45,22 @@ class ShardAppendTest {
     }
 
     @Test
+    void rejectsWritesWhileManyRecordsAreOverdue() {
+        log.commits(false);
+        for (int i = 0; i < 40; i++) {
+            coordinator.write("g".repeat(30_000));
+        }
+        assertThat(log.logEndOffset()).isEqualTo(40);
+        tasks.runForMs(5_000);
+
+        assertThat(coordinator.write("a")).containsExactly(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(log.logEndOffset()).isEqualTo(40);
+
+        log.commits(true);
+        assertThat(coordinator.write("b")).containsExactly(ErrorCode.NONE);
+    }
+
+    @Test
     void writesTheRecordsOfACommitCallback() {
         log.commits(false);
         coordinator.run(result -> {

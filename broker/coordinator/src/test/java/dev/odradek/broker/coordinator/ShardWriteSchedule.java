@@ -1,7 +1,5 @@
 package dev.odradek.broker.coordinator;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.groups.GroupRecordCodec;
 import dev.odradek.groups.shard.CoordinatorRecord;
@@ -26,10 +24,6 @@ import dev.odradek.wire.message.OffsetFetchRequest;
 import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import dev.odradek.wire.metadata.TopicRecord;
-import dev.odradek.wire.record.BatchScanner;
-import dev.odradek.wire.record.RecordCursor;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +43,7 @@ final class ShardWriteSchedule {
     private static final String GROUP = "g";
     private static final String TOPIC = "t";
     private static final Uuid TOPIC_ID = new Uuid(1, 2);
-    private static final BrokerConfig CONFIG =
+    static final BrokerConfig CONFIG =
             BrokerConfig.of(
                     Map.of(
                             "process.roles",
@@ -88,7 +82,7 @@ final class ShardWriteSchedule {
         for (int i = 0; i < STEPS; i++) {
             step();
         }
-        replayLog();
+        log.records(GroupRecordCodec.INSTANCE).forEach(this::replay);
         for (Read read : reads) {
             var possible = states.subList(read.endAtRequest(), read.endAtResponse() + 1);
             ViolationException.check(
@@ -174,21 +168,6 @@ final class ShardWriteSchedule {
             reads.add(new Read(endAtRequest, (int) log.logEndOffset(), offsets));
         }
         maybeSendNext();
-    }
-
-    private void replayLog() {
-        ByteBuf bytes = Unpooled.buffer();
-        log.read(0, Integer.MAX_VALUE, bytes);
-        var scanner = new BatchScanner().over(bytes);
-        try (var cursor = new RecordCursor(Integer.MAX_VALUE)) {
-            while (scanner.next()) {
-                cursor.open(scanner.batch());
-                while (cursor.next()) {
-                    ByteBuf key = requireNonNull(cursor.key());
-                    replay(requireNonNull(GroupRecordCodec.INSTANCE.decode(key, cursor.value())));
-                }
-            }
-        }
     }
 
     private void replay(CoordinatorRecord record) {
