@@ -223,30 +223,46 @@ public final class ClusterAdmin {
                             logDirs.get(random.nextInt(logDirs.size())));
             default -> {
                 String other = "passing" + temporaryTopics++;
-                createEmptyTopic(other, 1);
+                if (random.nextBoolean()) {
+                    createEmptyTopic(other, 1);
+                } else {
+                    createTwice(other);
+                }
                 client.loop().schedule(random.nextLong(2_000), () -> deleteTopic(other));
             }
         }
     }
 
+    /// Creates, deletes and creates a topic on one connection without waiting, as librdkafka can.
+    private void createTwice(String name) {
+        PeerAddress broker = client.anyBroker();
+        send(broker, Apis.CREATE_TOPICS, creation(name, 1));
+        send(broker, Apis.DELETE_TOPICS, deletion(name));
+        send(broker, Apis.CREATE_TOPICS, creation(name, 1));
+    }
+
     /// Requests the creation of a topic that no client uses, once.
     public void createEmptyTopic(String name, int partitionCount) {
+        send(Apis.CREATE_TOPICS, creation(name, partitionCount));
+    }
+
+    private static CreateTopicsRequest creation(String name, int partitionCount) {
         var topic =
                 new CreateTopicsRequest.CreatableTopic()
                         .name(name)
                         .numPartitions(partitionCount)
                         .replicationFactor((short) -1);
-        send(
-                Apis.CREATE_TOPICS,
-                new CreateTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)));
+        return new CreateTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic));
     }
 
     /// Requests the deletion of a topic, once.
     public void deleteTopic(String name) {
+        send(Apis.DELETE_TOPICS, deletion(name));
+    }
+
+    private static DeleteTopicsRequest deletion(String name) {
         var topic = new DeleteTopicsRequest.DeleteTopicState().name(name);
-        send(
-                Apis.DELETE_TOPICS,
-                new DeleteTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)));
+        return new DeleteTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic));
     }
 
     /// Requests a preferred leader election, once.
@@ -329,12 +345,14 @@ public final class ClusterAdmin {
     }
 
     private <Q extends Message, R extends Message> void send(Api<Q, R> api, Q request) {
+        send(client.anyBroker(), api, request);
+    }
+
+    private <Q extends Message, R extends Message> void send(
+            PeerAddress broker, Api<Q, R> api, Q request) {
         notes.accept("admin: " + request);
         client.send(
-                client.anyBroker(),
-                api,
-                _ -> request,
-                outcome -> notes.accept("admin receives " + outcome));
+                broker, api, _ -> request, outcome -> notes.accept("admin receives " + outcome));
     }
 
     private void grow(String name) {

@@ -17,6 +17,8 @@ import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.MetadataResponse;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -36,7 +38,8 @@ public final class ClusterClient {
     private final List<PeerAddress> bootstrap;
     private final SplittableRandom random;
     private final VersionCap cap;
-    private final Map<PeerAddress, PeerChannel> opened = new java.util.HashMap<>();
+    private final List<Connections> allConnections = new ArrayList<>();
+    private final Connections connections = newConnections();
     private final Map<Integer, PeerAddress> brokers = new TreeMap<>();
     private final Map<TopicPartition, Leader> leaders = new TreeMap<>();
     private final Map<String, Uuid> topicIds = new TreeMap<>();
@@ -45,6 +48,42 @@ public final class ClusterClient {
 
     /// The last known leader of a partition.
     public record Leader(PeerAddress address, int epoch) {}
+
+    /// At most one connection to each broker. A request is sent at once, but the broker starts it
+    /// only after the earlier ones of its connection.
+    public final class Connections {
+        private final Map<PeerAddress, PeerChannel> opened = new LinkedHashMap<>();
+
+        private Connections() {}
+
+        public <Q extends Message, R extends Message> void send(
+                PeerAddress to,
+                Api<Q, R> api,
+                PeerChannel.RequestBuilder<Q> request,
+                Consumer<PeerOutcome<R>> onDone) {
+            opened.computeIfAbsent(to, address -> channels.open("client", address, loop, cap))
+                    .send(api, request, REQUEST_TIMEOUT_MS, onDone);
+        }
+
+        /// Updates the client's metadata from a broker.
+        void refresh(PeerAddress from, Runnable onDone) {
+            send(
+                    from,
+                    Apis.METADATA,
+                    _ -> new MetadataRequest().topics(null).allowAutoTopicCreation(false),
+                    outcome -> {
+                        onDone.run();
+                        if (outcome instanceof PeerOutcome.Responded<MetadataResponse> responded) {
+                            updateMetadata(responded.response());
+                        }
+                    });
+        }
+
+        private void close() {
+            opened.values().forEach(PeerChannel::close);
+            opened.clear();
+        }
+    }
 
     /// @param cap the highest API versions that the client supports
     public ClusterClient(
@@ -93,19 +132,34 @@ public final class ClusterClient {
         return topicIds.getOrDefault(topic, Uuid.ZERO);
     }
 
+    /// Returns the connections that [#send] uses.
+    Connections connections() {
+        return connections;
+    }
+
+    /// Returns further connections, for requests that must not wait behind the others.
+    public Connections newConnections() {
+        var added = new Connections();
+        allConnections.add(added);
+        return added;
+    }
+
     public <Q extends Message, R extends Message> void send(
             PeerAddress to,
             Api<Q, R> api,
             PeerChannel.RequestBuilder<Q> request,
             Consumer<PeerOutcome<R>> onDone) {
-        opened.computeIfAbsent(to, address -> channels.open("client", address, loop, cap))
-                .send(api, request, REQUEST_TIMEOUT_MS, onDone);
+        connections.send(to, api, request, onDone);
+    }
+
+    /// Returns true at random, once in `times` calls.
+    boolean onceIn(int times) {
+        return random.nextInt(times) == 0;
     }
 
     /// Closes all connections. Later requests open new ones.
     public void disconnect() {
-        opened.values().forEach(PeerChannel::close);
-        opened.clear();
+        allConnections.forEach(Connections::close);
     }
 
     /// Requests metadata from a random broker, unless a request is already in flight.
@@ -114,16 +168,7 @@ public final class ClusterClient {
             return;
         }
         refreshing = true;
-        send(
-                anyBroker(),
-                Apis.METADATA,
-                _ -> new MetadataRequest().topics(null).allowAutoTopicCreation(false),
-                outcome -> {
-                    refreshing = false;
-                    if (outcome instanceof PeerOutcome.Responded<MetadataResponse> responded) {
-                        updateMetadata(responded.response());
-                    }
-                });
+        connections.refresh(anyBroker(), () -> refreshing = false);
     }
 
     private void updateMetadata(MetadataResponse response) {

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 /// until it receives a success or a non-retriable error.
 public final class CoordinatorClient {
     private final ClusterClient client;
+    private final ClusterClient.Connections connections;
     private final Map<Key, PeerAddress> known = new HashMap<>();
 
     /// A group ID or a transactional ID.
@@ -37,7 +38,13 @@ public final class CoordinatorClient {
     }
 
     public CoordinatorClient(ClusterClient client) {
+        this(client, client.connections());
+    }
+
+    /// @param connections carry the requests to the coordinators
+    public CoordinatorClient(ClusterClient client, ClusterClient.Connections connections) {
         this.client = client;
+        this.connections = connections;
     }
 
     /// @param awaited whether the caller still needs the response
@@ -56,7 +63,7 @@ public final class CoordinatorClient {
             find(key, () -> send(key, request, awaited, onResponse), retry);
             return;
         }
-        client.send(
+        connections.send(
                 coordinator,
                 request.api(),
                 _ -> request.request().get(),

@@ -15,6 +15,7 @@ import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
@@ -25,15 +26,21 @@ import org.jspecify.annotations.Nullable;
 /// Reads a partition from the beginning, and reports a violation if offsets are skipped, or records
 /// that it has read are truncated. It continues at the log start after a deletion or a permitted
 /// loss, so its sink may then receive records again.
+///
+/// Each reader is a consumer with its own connections, because a consumer has only one fetch in
+/// flight to each broker.
 public final class PartitionReader {
     public static final NamedInvariant NO_OFFSET_SKIPPED = NamedInvariant.of("NoOffsetSkipped");
 
     private static final byte READ_COMMITTED = 1;
     private static final int WAIT_MS = 500;
+    private static final int FETCHES_PER_LOOKUP = 8;
+    private static final long LATEST_TIMESTAMP = -1;
     private static final int BYTES_MAX = 256 * 1024;
 
     private final TopicPartition partition;
     private final ClusterClient client;
+    private final ClusterClient.Connections connections;
     private final RecordSink sink;
     private final boolean committedOnly;
     private final MissingRecords missing;
@@ -63,6 +70,7 @@ public final class PartitionReader {
         this.missing = missing;
         this.partition = partition;
         this.client = client;
+        this.connections = client.newConnections();
         this.sink = sink;
         this.committedOnly = committedOnly;
     }
@@ -93,11 +101,27 @@ public final class PartitionReader {
             readLater();
             return;
         }
-        client.send(
-                replica == null ? leader.address() : replica,
-                Apis.FETCH,
-                _ -> request(leader.epoch()),
-                this::onOutcome);
+        PeerAddress broker = replica == null ? leader.address() : replica;
+        connections.send(broker, Apis.FETCH, _ -> request(leader.epoch()), this::onOutcome);
+        if (client.onceIn(FETCHES_PER_LOOKUP)) {
+            lookUpBehindFetch(broker);
+        }
+    }
+
+    /// The Java consumer requests the end offset and metadata on the connection of a waiting fetch.
+    private void lookUpBehindFetch(PeerAddress broker) {
+        if (client.onceIn(2)) {
+            connections.refresh(broker, () -> {});
+            return;
+        }
+        var topic = new ListOffsetsRequest.ListOffsetsTopic().name(partition.topic());
+        topic.partitions()
+                .add(
+                        new ListOffsetsRequest.ListOffsetsPartition()
+                                .partitionIndex(partition.partition())
+                                .timestamp(LATEST_TIMESTAMP));
+        var request = new ListOffsetsRequest().replicaId(-1).topics(List.of(topic));
+        connections.send(broker, Apis.LIST_OFFSETS, _ -> request, _ -> {});
     }
 
     private void readLater() {

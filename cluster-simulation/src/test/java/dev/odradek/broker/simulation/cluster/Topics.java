@@ -265,7 +265,7 @@ public final class Topics implements Workload {
 
     @Override
     public void checkRecovered() {
-        // Beside idle readers on its connection, a reader gets one small segment per fetch wait.
+        // A reader that still advances is not stuck, however small its responses are.
         if (seenPositions.add(history.unread())) {
             progressMs = cluster.clock.monotonicMs();
         }

@@ -21,6 +21,7 @@ import dev.odradek.wire.message.JoinGroupResponse.JoinGroupResponseMember;
 import dev.odradek.wire.message.LeaveGroupRequest;
 import dev.odradek.wire.message.LeaveGroupRequest.MemberIdentity;
 import dev.odradek.wire.message.LeaveGroupResponse;
+import dev.odradek.wire.message.OffsetCommitRequest;
 import dev.odradek.wire.message.SyncGroupRequest;
 import dev.odradek.wire.message.SyncGroupRequest.SyncGroupRequestAssignment;
 import dev.odradek.wire.message.SyncGroupResponse;
@@ -88,6 +89,7 @@ final class ClassicMembership implements GroupMember.Membership {
 
     private void join() {
         member.revoke(member.held());
+        int previous = generation;
         generation = NO_GENERATION;
         member.sendToCoordinator(
                 new CoordinatorCall<>(
@@ -105,6 +107,21 @@ final class ClassicMembership implements GroupMember.Membership {
                         joinLater(error);
                     }
                 });
+        commitAhead(previous);
+    }
+
+    /// librdkafka commits while its join or sync is waiting. This commit has no offsets.
+    private void commitAhead(int inGeneration) {
+        if (inGeneration != NO_GENERATION) {
+            var request =
+                    new OffsetCommitRequest()
+                            .groupId(member.groupId())
+                            .memberId(memberId)
+                            .generationIdOrMemberEpoch(inGeneration);
+            member.maybeSendAhead(
+                    new CoordinatorCall<>(
+                            Apis.OFFSET_COMMIT, () -> request, _ -> ErrorCode.NONE.code()));
+        }
     }
 
     private JoinGroupRequest joinRequest() {
@@ -160,6 +177,7 @@ final class ClassicMembership implements GroupMember.Membership {
                         joinLater(error);
                     }
                 });
+        commitAhead(generation);
     }
 
     private List<SyncGroupRequestAssignment> assign(List<JoinGroupResponseMember> members) {

@@ -83,7 +83,8 @@ final class GroupMember {
         this.sessionMs = sessionMs;
         this.history = history;
         this.client = client;
-        this.coordinators = new CoordinatorClient(client);
+        // As in Kafka's clients, a heartbeat does not wait behind a fetch.
+        this.coordinators = new CoordinatorClient(client, client.newConnections());
         this.random = random;
         this.nowMs = nowMs;
         this.isNewestCoordinator = isNewestCoordinator;
@@ -162,6 +163,13 @@ final class GroupMember {
                         process.run();
                     }
                 });
+    }
+
+    /// Sometimes sends a request without using its response. It waits behind the previous one.
+    <Q extends Message, R extends Message> void maybeSendAhead(CoordinatorCall<Q, R> request) {
+        if (random.nextInt(3) == 0) {
+            sendToCoordinator(request, (_, _) -> {});
+        }
     }
 
     /// Records that the coordinator recognized this member in a request sent at `sentMs`.

@@ -35,7 +35,8 @@ public final class LegacyProducer {
     private static final int NUMBER = 1 << 20;
     private static final long GAP_MS_MAX = 1_000;
     private static final long CONNECTION_MS = 4_000;
-    private static final int REQUESTS_MAX = 4;
+    // More than a broker lets overlap without a producer ID. librdkafka has almost no limit.
+    private static final int REQUESTS_MAX = 8;
     private static final int RECORDS_MAX = 4;
     private static final List<Compression> CODECS =
             List.of(Compression.NONE, Compression.GZIP, Compression.SNAPPY, Compression.LZ4);

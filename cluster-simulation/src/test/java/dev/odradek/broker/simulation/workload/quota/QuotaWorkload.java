@@ -38,6 +38,7 @@ public final class QuotaWorkload implements Workload {
     private static final long SLOW_CALL_MS = 5;
     private static final long SLOW_DISK_MS = 200;
     private static final int BURST_MAX = 12;
+    private static final int ACKS_ALL = -1;
     private static final int FETCH_BYTES_MAX = 4_000;
     private static final int FETCH_WAIT_MS_MAX = 500;
     private static final QuotaEntity DEFAULT = entity(null);
@@ -222,8 +223,13 @@ public final class QuotaWorkload implements Workload {
                     if (random.nextInt(10) == 0) {
                         exceedOutstanding(requests);
                     }
+                    boolean onlyProduces = random.nextInt(4) == 0;
                     for (int left = random.nextInt(BURST_MAX); left >= 0; left--) {
-                        sendAny(requests);
+                        if (onlyProduces) {
+                            requests.produce(ACKS_ALL);
+                        } else {
+                            sendAny(requests);
+                        }
                     }
                     if (random.nextInt(3) == 0) {
                         connection.close();
@@ -250,7 +256,7 @@ public final class QuotaWorkload implements Workload {
         }
     }
 
-    /// The responses queue up after that of a waiting fetch.
+    /// The requests queue up behind a waiting fetch.
     private static void exceedOutstanding(GreedyRequests requests) {
         requests.sendHeavy();
         requests.fetch(1, FETCH_WAIT_MS_MAX);
