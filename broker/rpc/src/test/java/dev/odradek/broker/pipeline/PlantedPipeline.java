@@ -1,7 +1,9 @@
 package dev.odradek.broker.pipeline;
 
 import dev.odradek.base.time.RateLimiter;
+import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.heap.HeapCharge;
+import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 
 /// The faulty methods that planted bugs call instead of the correct ones.
@@ -18,6 +20,10 @@ public final class PlantedPipeline {
 
     static boolean alwaysIdle(RequestStarter starter) {
         return true;
+    }
+
+    static Overlap alwaysOverlap(ByteBuf frame, ConnectionState connection) {
+        return Overlap.PRODUCE;
     }
 
     public static void resetUsage(

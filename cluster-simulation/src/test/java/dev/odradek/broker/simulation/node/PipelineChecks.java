@@ -28,6 +28,15 @@ public final class PipelineChecks implements PipelineObserver<PipelineChecks.Req
     public static final NamedInvariant REQUESTS_START_IN_ORDER =
             NamedInvariant.of("RequestsStartInOrder");
 
+    /// A request starts only when all earlier ones have completed. The exceptions are consecutive
+    /// Produce requests, and the consecutive fetches and offset lookups of a replica.
+    public static final NamedInvariant REQUESTS_RUN_IN_ORDER =
+            NamedInvariant.of("RequestsRunInOrder");
+
+    /// At most five Produce requests without a producer ID overlap. Their retries are duplicates.
+    public static final NamedInvariant DUPLICATES_BOUNDED =
+            NamedInvariant.of("DuplicableWritesBounded");
+
     /// The frames on the wire are the responses that handlers gave, in the order of the requests.
     public static final NamedInvariant RESPONSES_IN_ORDER =
             NamedInvariant.of("ResponsesInRequestOrder");
@@ -73,6 +82,7 @@ public final class PipelineChecks implements PipelineObserver<PipelineChecks.Req
     private final Consumer<OutgoingResponse> onEncoded;
     // The requests whose responses may still appear on the wire.
     private final ArrayDeque<Request> inFlight = new ArrayDeque<>();
+    private final ConnectionOrder order = new ConnectionOrder(this::report);
     private int outstanding;
     private long throttledUntilNanos;
     private boolean isClosedByNode;
@@ -114,6 +124,7 @@ public final class PipelineChecks implements PipelineObserver<PipelineChecks.Req
             if (!context.connection().isForwarded()) {
                 clientId = context.clientId();
                 checkStart(this);
+                order.onStart(this, request);
                 frames.hold(this, frame, request);
             }
         }
@@ -125,7 +136,20 @@ public final class PipelineChecks implements PipelineObserver<PipelineChecks.Req
         }
 
         @Override
+        public void respond(OutgoingResponse response) {
+            order.onComplete(this);
+            super.respond(response);
+        }
+
+        @Override
+        public void completeWithoutResponse() {
+            order.onComplete(this);
+            super.completeWithoutResponse();
+        }
+
+        @Override
         public void close(CloseReason reason, String detail) {
+            order.onComplete(this);
             if (reason == CloseReason.BUG) {
                 report(NO_BUG, detail);
             }
