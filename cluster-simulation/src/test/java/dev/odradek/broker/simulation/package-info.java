@@ -15,6 +15,7 @@
 /// | this one | the run of one seed |
 /// | `sweep` | runs of many seeds, their report, and the shrinking of failures |
 /// | `settings`, `scripted` | tests that follow a script |
+/// | `sequence` | drawn requests, sent ahead and one at a time |
 /// | `planted` | bugs that the simulation must find |
 @NullMarked
 package dev.odradek.broker.simulation;
