@@ -94,8 +94,8 @@ public final class BatchValidator {
     ///
     /// @param records a buffer whose readable bytes should be one batch; it is not retained, and
     ///   its indexes are not moved; may be null
-    /// @param nowMs the current time in epoch ms, used as the log append time and to validate
-    ///   timestamps
+    /// @param nowMs the current time in epoch ms, used to validate timestamps, and as the log
+    ///   append time until the log assigns the final one
     /// @throws dev.odradek.wire.compress.CodecUnavailableException if a required codec is
     ///   unavailable on this node
     public ValidationOutcome validate(
@@ -276,11 +276,8 @@ public final class BatchValidator {
         if (logAppendTime) {
             attributes |= LOG_APPEND_TIME_BIT;
         }
-        if (attributes != batch.attributes() || maxTimestamp != batch.maxTimestamp()) {
-            batch.attributes(attributes);
-            batch.maxTimestamp(maxTimestamp);
-            batch.updateCrc();
-        }
+        batch.attributes(attributes);
+        batch.maxTimestamp(maxTimestamp);
     }
 
     private @Nullable Rejected scanRecords(ValidationRules rules, long nowMs) {

@@ -294,28 +294,31 @@ public final class RecordBatchView {
         }
     }
 
-    /// Switches the batch to log append time and recomputes the CRC. Magic 2 only.
+    /// Switches the batch to log append time, and adjusts the CRC without reading the records.
+    /// Magic 2 only.
     ///
     /// @param timestampMs the new timestamp of all its records
     public void logAppendTime(long timestampMs) {
         attributes(attributes() | LOG_APPEND_TIME_BIT);
         maxTimestamp(timestampMs);
-        updateCrc();
     }
 
-    /// Sets all attribute bits in place; the CRC is invalid until [#updateCrc()]. Magic 2 only.
+    /// Sets all attribute bits in place, and adjusts the CRC. Magic 2 only.
     void attributes(int attributes) {
-        buffer.setShort(at + ATTRIBUTES_AT, attributes);
+        flip(ATTRIBUTES_AT, (long) (attributes ^ attributes()) << (Long.SIZE - Short.SIZE));
     }
 
-    /// Sets the max timestamp in place; the CRC is invalid until [#updateCrc()]. Magic 2 only.
+    /// Sets the max timestamp in place, and adjusts the CRC. Magic 2 only.
     void maxTimestamp(long timestampMs) {
-        buffer.setLong(at + MAX_TIMESTAMP_AT, timestampMs);
+        flip(MAX_TIMESTAMP_AT, timestampMs ^ maxTimestamp());
     }
 
-    /// Recomputes and stores the CRC. Magic 2 only.
-    void updateCrc() {
-        buffer.setInt(at + CRC_AT, computeCrc());
+    /// Inverts some bits of the eight header bytes at `fieldAt`. An invalid CRC stays invalid.
+    private void flip(int fieldAt, long bits) {
+        if (bits != 0) {
+            buffer.setLong(at + fieldAt, buffer.getLong(at + fieldAt) ^ bits);
+            buffer.setInt(at + CRC_AT, Checksums.patchCrc32c(crc(), bits, sizeBytes() - fieldAt));
+        }
     }
 
     @Override

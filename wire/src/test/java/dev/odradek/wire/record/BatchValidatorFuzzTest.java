@@ -143,9 +143,9 @@ class BatchValidatorFuzzTest {
                 batch.getInt(BatchLayout.LENGTH_AT)
                         == batch.writerIndex() - BatchLayout.PREFIX_BYTES;
         if (sizesRight && random.nextInt(10) != 0) {
-            new RecordBatchView().set(batch, 0).updateCrc();
+            batch.setInt(BatchLayout.CRC_AT, new RecordBatchView().set(batch, 0).computeCrc());
             batch.setByte(BatchLayout.MAGIC_AT, 2);
-            new RecordBatchView().set(batch, 0).updateCrc();
+            batch.setInt(BatchLayout.CRC_AT, new RecordBatchView().set(batch, 0).computeCrc());
         }
         return batch;
     }

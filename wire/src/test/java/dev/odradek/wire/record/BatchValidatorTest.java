@@ -611,7 +611,7 @@ class BatchValidatorTest {
     }
 
     private static void updateCrc(ByteBuf batch) {
-        new RecordBatchView().set(batch, 0).updateCrc();
+        batch.setInt(BatchLayout.CRC_AT, new RecordBatchView().set(batch, 0).computeCrc());
     }
 
     /// Wraps arbitrary record bytes in a valid batch header.
