@@ -1,11 +1,13 @@
 package dev.odradek.log;
 
+import dev.odradek.base.time.Clock;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.TimestampType;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +32,14 @@ final class Append {
         this.origin = origin;
     }
 
-    /// Assigns offsets starting at `nextOffset`, and the leader epoch, to the batches in place.
-    void assignOffsets(long nextOffset, int leaderEpoch) {
+    /// Assigns offsets starting at `nextOffset`, the leader epoch and any log append time to the
+    /// batches in place. The caller holds the write lock, so the times rise with the offsets.
+    ///
+    /// As in Kafka, they follow a clock that is set back. Keeping the highest time so far would let
+    /// one time in the future stick to all later records, and so suspend their retention.
+    ///
+    /// @param type the topic's timestamp type, which may have changed since the validation
+    void assignOffsets(long nextOffset, int leaderEpoch, TimestampType type, Clock clock) {
         long endOffsetMax = Long.MAX_VALUE - (origin == AppendOrigin.CLIENT ? MARKER_OFFSETS : 0);
         long offset = nextOffset;
         scanner.over(records);
@@ -47,6 +55,9 @@ final class Append {
             }
             batch.baseOffset(offset);
             batch.partitionLeaderEpoch(leaderEpoch);
+            if (type == TimestampType.LOG_APPEND_TIME || batch.isLogAppendTime()) {
+                batch.logAppendTime(clock.wallMs());
+            }
             track(batch);
             offset = batch.nextOffset();
         }

@@ -304,6 +304,16 @@ public final class PartitionLog {
         return state.end.segment().baseOffset();
     }
 
+    /// Whether a segment other than the first begins in `[fromOffset, toOffset]`.
+    public boolean hasRolledBetween(long fromOffset, long toOffset) {
+        SegmentList segments = state.segments;
+        if (fromOffset > segments.active().baseOffset()) {
+            return false;
+        }
+        int index = segments.floor(toOffset);
+        return index > 0 && segments.get(index).baseOffset() >= fromOffset;
+    }
+
     public long firstSegmentBaseOffset() {
         return state.segments.first().baseOffset();
     }
@@ -366,8 +376,8 @@ public final class PartitionLog {
     /// reached, a flush is scheduled that covers all appends made before it starts; see
     /// [#committableOffset].
     ///
-    /// @param records complete magic 2 batches in the readable bytes; not retained. Base offsets
-    ///   and leader epochs are written into this buffer, unless the origin is
+    /// @param records complete magic 2 batches in the readable bytes; not retained. Base offsets,
+    ///   leader epochs and log append times are written into this buffer, unless the origin is
     ///   [AppendOrigin#RAFT_LEADER], whose batches already have them
     /// @param guard the guard from [#startVerification], for the first batch of a transaction
     /// @param transactionVersion the coordinator's transaction version for markers, otherwise 0
@@ -384,7 +394,11 @@ public final class PartitionLog {
             if (origin == AppendOrigin.RAFT_LEADER) {
                 append.acceptOffsets(state.end.offset());
             } else {
-                append.assignOffsets(state.end.offset(), leaderEpoch);
+                append.assignOffsets(
+                        state.end.offset(),
+                        leaderEpoch,
+                        state.config.messages().timestampType(),
+                        state.environment.clock());
             }
             return appended(appender.append(append, guard, transactionVersion));
         } catch (IOException e) {

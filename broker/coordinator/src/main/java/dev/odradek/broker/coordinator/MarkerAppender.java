@@ -18,8 +18,6 @@ import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.ControlRecords;
-import dev.odradek.wire.record.RecordBatchView;
-import dev.odradek.wire.record.TimestampType;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -173,17 +171,9 @@ public final class MarkerAppender {
             }
         }
 
-        /// Returns the marker, which has the timestamp type of its topic like any other batch.
         private ByteBuf markerBatch() {
-            long nowMs = clock.wallMs();
-            ByteBuf batch =
-                    ControlRecords.markerBatch(
-                            end.producerId(), end.producerEpoch(), nowMs, end.marker());
-            if (partition.log().config().messages().timestampType()
-                    == TimestampType.LOG_APPEND_TIME) {
-                new RecordBatchView().wrap(batch, 0).logAppendTime(nowMs);
-            }
-            return batch;
+            return ControlRecords.markerBatch(
+                    end.producerId(), end.producerEpoch(), clock.wallMs(), end.marker());
         }
 
         @Override

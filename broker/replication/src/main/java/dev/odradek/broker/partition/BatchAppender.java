@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Appends batches from producers: validates each batch without holding a lock, then appends it to
-/// the partition.
+/// the partition, whose log assigns the offsets and any log append time.
 public final class BatchAppender {
     private static final Logger log = LoggerFactory.getLogger(BatchAppender.class);
 
