@@ -76,8 +76,14 @@ final class LogReader {
         // not cached as valid after it.
         int truncations = state.truncations;
         TruncationWatch watch = state.truncationWatch;
-        End end = state.end;
-        LogOffsets offsets = state.offsets();
+        // A waiting fetch takes the offsets for what it has seen, so they must not be ahead of
+        // `end`.
+        End end;
+        LogOffsets offsets;
+        do {
+            end = state.end;
+            offsets = state.offsets();
+        } while (!end.equals(state.end));
         SegmentList segments = state.segments;
         if (fromOffset < offsets.logStartOffset() || fromOffset > end.offset()) {
             return new LogRead.OutOfRange(offsets.logStartOffset(), end.offset());
@@ -200,7 +206,7 @@ final class LogReader {
                 }
             }
         }
-        return LogSlice.gap(offsets, untilOffset);
+        return LogSlice.empty(offsets, 0);
     }
 
     /// Returns everything from the end of an earlier read up to `untilPosition`, as if it were one

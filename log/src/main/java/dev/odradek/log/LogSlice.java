@@ -63,16 +63,6 @@ public final class LogSlice implements LogRead, FileRecords {
                 null, 0, 0, UNKNOWN_OFFSET, null, offsets, List.of(), availableBytes, null);
     }
 
-    /// Returns the result of a read that has found no batch before its bound, `untilOffset`.
-    static LogSlice gap(LogOffsets offsets, long untilOffset) {
-        return new LogSlice(null, 0, 0, untilOffset, null, offsets, List.of(), 0, null);
-    }
-
-    /// Whether the read began in an offset gap that reaches its bound.
-    public boolean isGap() {
-        return sizeBytes == 0 && nextOffset != UNKNOWN_OFFSET;
-    }
-
     @Override
     public int sizeBytes() {
         return sizeBytes;

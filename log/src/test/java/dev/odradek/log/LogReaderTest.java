@@ -213,7 +213,7 @@ final class LogReaderTest {
 
         assertThat(orders.read(0, ALL, ReadBound.HIGH_WATERMARK).sizeBytes())
                 .isEqualTo(2 * BATCH_BYTES);
-        assertThat(orders.read(2, ALL, ReadBound.HIGH_WATERMARK).isGap()).isTrue();
+        assertThat(orders.read(2, ALL, ReadBound.HIGH_WATERMARK).isEmpty()).isTrue();
         assertThat(orders.read(2, ALL, ReadBound.LOG_END).segmentBaseOffset()).isEqualTo(5);
     }
 

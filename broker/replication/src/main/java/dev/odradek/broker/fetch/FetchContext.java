@@ -147,6 +147,8 @@ sealed interface FetchContext {
     /// @param source the partition that was read, or null if this broker does not host it
     /// @param availableBytes the size of the records that the fetcher may read, whether or not they
     ///   fit; see [LogSlice#availableBytes]
+    /// @param logEndOffset the log end offset that the read has seen, or [Long#MAX_VALUE] if it has
+    ///   not looked for records
     /// @param remote set if the records are not available from remote storage yet
     /// @param paceMs for a paced replica, the time after which to read again, or 0 if it got
     ///   records
@@ -155,21 +157,24 @@ sealed interface FetchContext {
             PartitionData data,
             @Nullable Partition source,
             int availableBytes,
+            long logEndOffset,
             RemoteRead.@Nullable Waiting remote,
             int paceMs) {
         static final int NOT_PACED = -1;
 
         /// Creates a result that has not looked for records.
         PartitionRead(SessionPartition partition, PartitionData data, @Nullable Partition source) {
-            this(partition, data, source, 0, null, NOT_PACED);
+            this(partition, data, source, 0, Long.MAX_VALUE, null, NOT_PACED);
         }
 
         PartitionRead awaiting(RemoteRead.Waiting download) {
-            return new PartitionRead(partition, data, source, availableBytes, download, paceMs);
+            return new PartitionRead(
+                    partition, data, source, availableBytes, logEndOffset, download, paceMs);
         }
 
         PartitionRead paced(int waitMs) {
-            return new PartitionRead(partition, data, source, availableBytes, remote, waitMs);
+            return new PartitionRead(
+                    partition, data, source, availableBytes, logEndOffset, remote, waitMs);
         }
 
         boolean hasRecords() {

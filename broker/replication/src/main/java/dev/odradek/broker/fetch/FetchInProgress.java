@@ -47,8 +47,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In a [FetchPipeline], the first read waits for the earlier requests of the session.
 ///
-/// Appending threads only count bytes. Once enough have arrived, the fetch is woken up on its event
-/// loop, once.
+/// Appending threads only count the bytes that become readable. Once enough have, the fetch is
+/// woken up on its event loop, once. The count may be too high, in which case the fetch reads and
+/// parks again, but it is never too low: see [PartitionListener#onProgress].
 @OwnedBy("the event loop of its connection; missingBytes is shared")
 final class FetchInProgress implements PartitionListener {
     private final FetchContext context;
@@ -107,7 +108,7 @@ final class FetchInProgress implements PartitionListener {
     /// @return whether the fetch has already completed
     boolean start() {
         if (context.pipeline() instanceof FetchPipeline pipeline) {
-            queued = pipeline.enqueue(() -> loop.tryExecute(this::wake));
+            queued = pipeline.enqueue(this::wakeSoon);
         }
         if (awaitsEarlierRequest()) {
             startTimer(List.of());
@@ -140,15 +141,13 @@ final class FetchInProgress implements PartitionListener {
     public void onProgress(int sizeBytes) {
         long before = missingBytes.getAndAdd(-(long) sizeBytes);
         if (before > 0 && before <= sizeBytes) {
-            // A full or stopped event loop rejects the task, which must not fail the append. If the
-            // loop is only full, the fetch still completes when its timer fires.
-            loop.offer(this::wake);
+            wakeSoon();
         }
     }
 
     @Override
     public void onChange() {
-        onProgress(Integer.MAX_VALUE);
+        onProgress(UNKNOWN_BYTES);
     }
 
     /// Completes the fetch with an empty response, because its result is no longer needed. Called
@@ -369,7 +368,7 @@ final class FetchInProgress implements PartitionListener {
         awaitPace(reads);
         reads.forEach(PartitionRead::release);
         if (context.changes() != changesSeen || changedSinceRead(reads)) {
-            loop.offer(this::wake);
+            wakeSoon();
         }
     }
 
@@ -383,7 +382,7 @@ final class FetchInProgress implements PartitionListener {
             paceTimer = loop.schedule(holdMs, this::wake);
         }
         if (context.changes() != changesSeen) {
-            loop.offer(this::wake);
+            wakeSoon();
         }
     }
 
@@ -438,8 +437,7 @@ final class FetchInProgress implements PartitionListener {
         LogOffsets now = source.log().offsets();
         boolean hasMore =
                 params.bound() == ReadBound.LOG_END
-                        ? read.availableBytes() == 0
-                                && now.logEndOffset() > read.partition().position().sendOffset()
+                        ? now.logEndOffset() > read.logEndOffset()
                         : now.highWatermark() > read.data().highWatermark()
                                 || now.lastStableOffset() > read.data().lastStableOffset();
         return hasMore
@@ -453,6 +451,12 @@ final class FetchInProgress implements PartitionListener {
         isExpired = true;
         meters.onExpired(params.fetcher());
         wake();
+    }
+
+    /// Called on any thread. A full event loop still takes the task, because the fetch would
+    /// otherwise sleep through its data. A stopped one has closed the connection.
+    private void wakeSoon() {
+        loop.tryExecute(this::wake);
     }
 
     private void wake() {

@@ -138,7 +138,7 @@ final class FetchSession {
 
         @Override
         public void onChange() {
-            onProgress(Integer.MAX_VALUE);
+            onProgress(UNKNOWN_BYTES);
         }
     }
 
@@ -417,7 +417,7 @@ final class FetchSession {
             Partition source = read.source();
             if (source != null && !closed && !read.partition().isForgotten()) {
                 changed.add(read.partition());
-                if (!read.partition().isWatching(source)) {
+                if (!read.partition().isWatching(source, bound)) {
                     read.partition().watch(source, new Watcher(read.partition()), bound);
                 }
                 if (!read.hasRecords() && !hasUnreadRequest) {

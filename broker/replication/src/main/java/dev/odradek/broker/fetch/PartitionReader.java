@@ -315,10 +315,6 @@ final class PartitionReader {
                     slice.release();
                     yield withheld(requested, slice.offsets());
                 }
-                // The offsets up to the log end would otherwise look like a concurrent append, and
-                // the fetch would read again without end.
-                case LogSlice slice when slice.isGap() && params.bound() == ReadBound.LOG_END ->
-                        withheld(requested, slice.offsets());
                 case LogSlice slice -> {
                     PartitionRead read =
                             found(
@@ -475,7 +471,13 @@ final class PartitionReader {
             data.records(records);
         }
         return new PartitionRead(
-                requested, data, partition, availableBytes, null, PartitionRead.NOT_PACED);
+                requested,
+                data,
+                partition,
+                availableBytes,
+                offsets.logEndOffset(),
+                null,
+                PartitionRead.NOT_PACED);
     }
 
     /// Returns the result for a partition whose records have not arrived from remote storage.

@@ -40,6 +40,7 @@ final class SessionPartition {
     private long sentHighWatermark = NEVER_SENT;
     private long sentLogStartOffset = NEVER_SENT;
     private @Nullable Partition watched;
+    private @Nullable ReadBound watchedBound;
     private @Nullable PartitionListener watcher;
 
     /// A partition state in which a read would return nothing new to the fetcher.
@@ -245,16 +246,17 @@ final class SessionPartition {
         };
     }
 
-    /// Whether this exact partition instance is being watched.
+    /// Whether this exact partition instance is being watched for a reader up to `bound`.
     @SuppressWarnings("ReferenceEquality") // A recreated partition is a different instance.
-    boolean isWatching(Partition source) {
-        return watched == source;
+    boolean isWatching(Partition source, ReadBound bound) {
+        return watched == source && watchedBound == bound;
     }
 
     /// Notifies the listener of events on the partition until [#unwatch] is called.
     void watch(Partition source, PartitionListener listener, ReadBound bound) {
         unwatch();
         watched = source;
+        watchedBound = bound;
         watcher = listener;
         source.watch(listener, bound);
     }

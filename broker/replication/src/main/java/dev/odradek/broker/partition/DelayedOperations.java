@@ -2,6 +2,7 @@ package dev.odradek.broker.partition;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.log.LogOffsets;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,23 +21,37 @@ final class DelayedOperations {
     private final OffsetWaiters handoverWaiters = new OffsetWaiters();
     // DeleteRecords requests, each waiting until no live replica has records below its offset.
     private final OffsetWaiters deletionWaiters = new OffsetWaiters();
-    // The approximate size of the records between the high watermark and the log end offset.
-    private long uncommittedBytes;
+    private final AppendSizes appends = new AppendSizes();
+    // The log's offsets as of the last notification of its listeners.
+    private long highWatermark;
+    private long lastStableOffset;
 
     /// The delayed operations that can complete after a change to the partition.
     ///
     /// @param waiters the waiters to notify
     /// @param result the result passed to the waiters
-    /// @param committedBytes the approximate number of bytes that became readable
-    record Completed(List<CommitWaiter> waiters, ErrorCode result, int committedBytes) {
-        static final Completed NOTHING = new Completed(List.of(), ErrorCode.NONE, 0);
+    /// @param committedBytes the [progress][PartitionListener#onProgress] of the high watermark, or
+    ///   0 if it has not moved
+    /// @param stableBytes the same for the last stable offset
+    record Completed(
+            List<CommitWaiter> waiters, ErrorCode result, int committedBytes, int stableBytes) {
+        static final Completed NOTHING = new Completed(List.of(), ErrorCode.NONE);
+
+        Completed(List<CommitWaiter> waiters, ErrorCode result) {
+            this(waiters, result, 0, 0);
+        }
 
         /// Returns a copy with additional waiters, which get the same result.
         Completed with(List<CommitWaiter> others) {
             var all = new ArrayList<>(waiters);
             all.addAll(others);
-            return new Completed(all, result, committedBytes);
+            return new Completed(all, result, committedBytes, stableBytes);
         }
+    }
+
+    DelayedOperations(LogOffsets offsets) {
+        this.highWatermark = offsets.highWatermark();
+        this.lastStableOffset = offsets.lastStableOffset();
     }
 
     void awaitCommit(long endOffset, CommitWaiter waiter) {
@@ -82,35 +97,41 @@ final class DelayedOperations {
         deletionWaiters.remove(waiter);
     }
 
-    /// Records that the log has grown by approximately `sizeBytes`.
-    void onAppend(int sizeBytes) {
-        uncommittedBytes += sizeBytes;
+    /// Records that the log has grown by the offsets `[fromOffset, untilOffset)`, and by at most
+    /// `sizeBytes`.
+    void onAppend(long fromOffset, long untilOffset, int sizeBytes) {
+        appends.add(fromOffset, untilOffset, sizeBytes);
     }
 
-    /// Called when the high watermark may have advanced.
+    /// Called when the high watermark or the last stable offset may have moved.
     ///
-    /// @param before the previous high watermark
-    /// @param now the log's current offsets
     /// @param result the result for the waiters whose offset is now committed
-    Completed onCommit(long before, LogOffsets now, ErrorCode result) {
-        long committed = now.highWatermark() - before;
-        if (committed <= 0) {
+    Completed onCommit(PartitionLog log, ErrorCode result) {
+        LogOffsets now = log.offsets();
+        int committedBytes = progress(log, highWatermark, now.highWatermark());
+        int stableBytes = progress(log, lastStableOffset, now.lastStableOffset());
+        if (committedBytes == 0 && stableBytes == 0) {
             return Completed.NOTHING;
         }
-        // Estimate the bytes in proportion to the offsets. Use at least 1, or no listener would be
-        // notified.
-        double share = (double) committed / (now.logEndOffset() - before);
-        long bytes = Math.max(1, (long) (share * uncommittedBytes));
-        uncommittedBytes = Math.max(0, uncommittedBytes - bytes);
+        highWatermark = now.highWatermark();
+        lastStableOffset = now.lastStableOffset();
+        appends.forgetBefore(lastStableOffset);
         return new Completed(
-                commitWaiters.removeReached(now.highWatermark()),
-                result,
-                (int) Math.min(bytes, Integer.MAX_VALUE));
+                commitWaiters.removeReached(highWatermark), result, committedBytes, stableBytes);
+    }
+
+    private int progress(PartitionLog log, long before, long now) {
+        if (now == before) {
+            return 0;
+        }
+        return now < before || log.hasRolledBetween(before, now)
+                ? PartitionListener.UNKNOWN_BYTES
+                : appends.bytesBetween(before, now);
     }
 
     /// Called when everything below `recoveryPoint` has been flushed.
     Completed onFlush(long recoveryPoint) {
-        return new Completed(flushWaiters.removeReached(recoveryPoint), ErrorCode.NONE, 0);
+        return new Completed(flushWaiters.removeReached(recoveryPoint), ErrorCode.NONE);
     }
 
     /// Removes and returns the deletion waiters that are satisfied now that no live replica has
@@ -121,7 +142,7 @@ final class DelayedOperations {
 
     /// Fails the operations that wait for a commit, a flush or a handover.
     Completed failAppends(ErrorCode error) {
-        return new Completed(commitWaiters.removeAll(), error, 0)
+        return new Completed(commitWaiters.removeAll(), error)
                 .with(flushWaiters.removeAll())
                 .with(handoverWaiters.removeAll());
     }

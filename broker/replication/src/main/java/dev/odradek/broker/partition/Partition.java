@@ -166,8 +166,8 @@ public final class Partition {
         state.notifier.watch(listener, ReadBound.HIGH_WATERMARK);
     }
 
-    /// Like [#watch(PartitionListener)], for a reader up to `bound`. With LOG_END, the listener is
-    /// notified of appends instead of commits.
+    /// Like [#watch(PartitionListener)], for a reader up to `bound`. The listener is notified when
+    /// that offset moves.
     public void watch(PartitionListener listener, ReadBound bound) {
         state.notifier.watch(listener, bound);
     }

@@ -3,9 +3,14 @@ package dev.odradek.broker.partition;
 /// Notified when a partition has more data or changes leadership. Called by the thread that made
 /// the change, with no lock held; must not block.
 public interface PartitionListener {
-    /// Called when more data can be read.
+    /// The progress that ends any wait for bytes.
+    int UNKNOWN_BYTES = Integer.MAX_VALUE;
+
+    /// Called when the offset up to which the listener reads has moved.
     ///
-    /// @param sizeBytes the approximate amount
+    /// @param sizeBytes at least the size of the records that have become readable, and positive.
+    ///   [#UNKNOWN_BYTES] for records from before the log was opened, after a truncation, and at
+    ///   the end of a segment, beyond which a read does not grow
     void onProgress(int sizeBytes);
 
     /// Called when the high watermark or the log start offset has advanced, but the listener has no

@@ -8,27 +8,40 @@ import java.util.List;
 ///
 /// Thread-safe. It runs callbacks, so it is called without the partition's lock.
 final class PartitionNotifier {
-    private final PartitionListeners listeners = new PartitionListeners();
+    private final PartitionListeners stableListeners = new PartitionListeners();
+    private final PartitionListeners commitListeners = new PartitionListeners();
     private final PartitionListeners endListeners = new PartitionListeners();
 
     /// Listeners go first, because the request that follows an acknowledged write may be a fetch
     /// whose session reads only the partitions that have notified it.
     void notifyCompleted(Completed completed) {
-        if (completed.committedBytes() > 0) {
-            listeners.progress(completed.committedBytes());
+        if (completed.committedBytes() > 0 || completed.stableBytes() > 0) {
+            if (completed.stableBytes() > 0) {
+                stableListeners.progress(completed.stableBytes());
+            } else {
+                stableListeners.offsetsChanged();
+            }
+            // Some of these, such as share-partitions, also read up to the last stable offset.
+            commitListeners.progress(Math.max(1, completed.committedBytes()));
             endListeners.offsetsChanged();
         }
         OffsetWaiters.notifyWaiters(completed.waiters(), completed.result());
     }
 
-    /// @param bound the offset up to which `listener` reads; with LOG_END it is notified of
-    ///   appends, otherwise of commits
+    /// @param bound the offset up to which `listener` reads, and of whose progress it is notified
     void watch(PartitionListener listener, ReadBound bound) {
-        (bound == ReadBound.LOG_END ? endListeners : listeners).add(listener);
+        PartitionListeners listeners =
+                switch (bound) {
+                    case LAST_STABLE -> stableListeners;
+                    case HIGH_WATERMARK -> commitListeners;
+                    case LOG_END -> endListeners;
+                };
+        listeners.add(listener);
     }
 
     void unwatch(PartitionListener listener) {
-        listeners.remove(listener);
+        stableListeners.remove(listener);
+        commitListeners.remove(listener);
         endListeners.remove(listener);
     }
 
@@ -37,13 +50,15 @@ final class PartitionNotifier {
     }
 
     void notifyRecordsDeleted() {
-        listeners.offsetsChanged();
+        stableListeners.offsetsChanged();
+        commitListeners.offsetsChanged();
         endListeners.offsetsChanged();
     }
 
     void notifyDoubt(List<CommitWaiter> waiters) {
         waiters.forEach(CommitWaiter::onDoubt);
-        listeners.doubt();
+        stableListeners.doubt();
+        commitListeners.doubt();
     }
 
     /// Wakes the listeners that read up to the log end offset.
@@ -53,7 +68,8 @@ final class PartitionNotifier {
 
     /// Wakes all listeners after a leadership change.
     void wakeAll() {
-        listeners.change();
+        stableListeners.change();
+        commitListeners.change();
         endListeners.change();
     }
 }

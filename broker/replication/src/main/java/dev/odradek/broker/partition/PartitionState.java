@@ -50,7 +50,7 @@ final class PartitionState {
     final WriteLock writeLock = new WriteLock(lock);
 
     @GuardedBy("lock")
-    final DelayedOperations delayed = new DelayedOperations();
+    final DelayedOperations delayed;
 
     @GuardedBy("lock")
     final PartitionLeader leader;
@@ -78,6 +78,7 @@ final class PartitionState {
     PartitionState(ReplicaContext context, PartitionLog log) {
         this.context = context;
         this.log = log;
+        this.delayed = new DelayedOperations(log.offsets());
         this.leader = new PartitionLeader(context);
     }
 
@@ -356,10 +357,8 @@ final class PartitionState {
         if (leaderEnd < leading.startOffset()) {
             throw new BrokenInvariantException(log + " was truncated while " + leading);
         }
-        long before = log.highWatermark();
         leader.commit(leading, log, leaderEnd);
-        Completed committed =
-                delayed.onCommit(before, log.offsets(), PartitionLeader.commitResult(leading, log));
+        Completed committed = delayed.onCommit(log, PartitionLeader.commitResult(leading, log));
         return delayed.awaitsHandover()
                 ? committed.with(delayed.onRelease(leader.handover().release(log)))
                 : committed;

@@ -99,7 +99,7 @@ final class PartitionWriter {
             return epochEnded(epoch);
         }
         if (outcome instanceof Appended appended) {
-            state.notifier.notifyAppended(sizeBytes);
+            notifyAppended(appended.baseOffset(), sizeBytes);
             if (origin != AppendOrigin.CLIENT) {
                 meters.recordAppend(
                         appended.lastOffset() - appended.baseOffset() + 1,
@@ -188,7 +188,7 @@ final class PartitionWriter {
             return CopyResult.failed(epochEnded(from.leaderEpoch()));
         }
         if (sizeBytes > 0) {
-            state.notifier.notifyAppended(sizeBytes);
+            notifyAppended(from.endOffset(), sizeBytes);
         }
         if (rejected != null) {
             return CopyResult.failed(rejected);
@@ -202,6 +202,11 @@ final class PartitionWriter {
                         CopyWrite.PARTIAL,
                         "The write has reached a limit. Continue at offset " + endOffset,
                         position);
+    }
+
+    private void notifyAppended(long fromOffset, int sizeBytes) {
+        boolean hasRolled = state.log().hasRolledBetween(fromOffset, Long.MAX_VALUE);
+        state.notifier.notifyAppended(hasRolled ? PartitionListener.UNKNOWN_BYTES : sizeBytes);
     }
 
     /// Waits until the write lock is free, unless there is a reason to reject the append.
@@ -375,7 +380,7 @@ final class PartitionWriter {
 
     /// Publishes the result of a write, releases the write lock, and notifies the waiters.
     ///
-    /// @param sizeBytes the approximate size of the appended records
+    /// @param sizeBytes at least the size of the appended records
     /// @return whether this broker was the leader when the write ended; if so the epoch was
     ///   unchanged, because no epoch begins during a write
     private boolean endWrite(Purpose purpose, int sizeBytes) {
@@ -411,8 +416,7 @@ final class PartitionWriter {
         if (state.leader.onAppend(leading, state.writeLock.endOffsetBefore())) {
             state.context.delays().watch(delays);
         }
-        state.delayed.onAppend(sizeBytes);
-        traffic.onAppend(sizeBytes);
+        countAppend(sizeBytes);
         return state.commitUpTo(state.log().logEndOffset(), leading);
     }
 
@@ -422,12 +426,18 @@ final class PartitionWriter {
         if (state.isLeader()) {
             throw new BrokenInvariantException("the leader wrote as a follower to " + log);
         }
-        if (log.logEndOffset() > state.writeLock.endOffsetBefore()) {
-            state.delayed.onAppend(sizeBytes);
+        countAppend(sizeBytes);
+        return state.delayed.onCommit(log, ErrorCode.NONE);
+    }
+
+    @GuardedBy("state.lock")
+    private void countAppend(int sizeBytes) {
+        long fromOffset = state.writeLock.endOffsetBefore();
+        long untilOffset = state.log().logEndOffset();
+        if (sizeBytes > 0 && untilOffset > fromOffset) {
+            state.delayed.onAppend(fromOffset, untilOffset, sizeBytes);
             traffic.onAppend(sizeBytes);
         }
-        return state.delayed.onCommit(
-                state.writeLock.highWatermarkBefore(), log.offsets(), ErrorCode.NONE);
     }
 
     boolean whenWritten(Runnable task) {

@@ -1,5 +1,6 @@
 package dev.odradek.broker.partition;
 
+import dev.odradek.broker.partition.DelayedOperations.Completed;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
@@ -15,16 +16,19 @@ final class RecordDeleter {
 
     ErrorCode deleteRecordsBefore(long offset, CommitWaiter waiter) {
         boolean waits = false;
+        Completed completed;
         state.lock.lock();
         try {
             state.awaitReplacement();
-            if (!(state.leadership() instanceof Leading)) {
+            if (!(state.leadership() instanceof Leading leading)) {
                 return ErrorCode.NOT_LEADER_OR_FOLLOWER;
             }
             ErrorCode error = state.log().deleteRecordsBefore(offset);
             if (error != ErrorCode.NONE) {
                 return error;
             }
+            // The deletion of an open transaction can advance the last stable offset.
+            completed = state.commit(leading);
             if (state.durableLowWatermark() < offset) {
                 state.delayed.awaitDeletion(offset, waiter);
                 waits = true;
@@ -32,6 +36,7 @@ final class RecordDeleter {
         } finally {
             state.lock.unlock();
         }
+        state.notifier.notifyCompleted(completed);
         state.notifier.notifyRecordsDeleted();
         if (waits) {
             state.log().checkpointStartOffset(this::onStartCheckpointed);

@@ -23,7 +23,6 @@ final class WriteLock {
     private @Nullable Condition changed;
     private @Nullable Purpose heldFor;
     private long endOffsetBefore;
-    private long highWatermarkBefore;
     private List<Runnable> afterRelease = List.of();
 
     enum Purpose {
@@ -52,17 +51,11 @@ final class WriteLock {
         Invariant.check(heldFor == null, "two threads write to one partition");
         heldFor = purpose;
         endOffsetBefore = log.logEndOffset();
-        highWatermarkBefore = log.highWatermark();
     }
 
     /// The log end offset before the current write.
     long endOffsetBefore() {
         return endOffsetBefore;
-    }
-
-    /// The high watermark before the current write.
-    long highWatermarkBefore() {
-        return highWatermarkBefore;
     }
 
     /// @return the tasks that waited for the release, to be run without the partition's lock

@@ -653,6 +653,23 @@ class ShareFetchServiceTest {
     }
 
     @Test
+    void commitEndsTheWaitForMinBytes() {
+        config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "earliest", true, true, false);
+        append(TestLogs.transactional(7, 0, "v".repeat(1_000)));
+        var fetch = member("m1").fetch(fetchRequest(10, 500).minBytes(1_000));
+        tasks.runDue();
+        assertThat(fetch.isDone()).isFalse();
+
+        partition.append(
+                ControlRecords.markerBatch(7, (short) 0, 1_000, new EndTxnMarker(true, 0)),
+                AppendOrigin.COORDINATOR,
+                true);
+        tasks.runDue();
+
+        assertThat(acquired(fetch.response())).containsExactly("0-1/1");
+    }
+
+    @Test
     void doesNotWaitForMinBytesWithMaxRecords() {
         append(batch("a", "b"));
 
