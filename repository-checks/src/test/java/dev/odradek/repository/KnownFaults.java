@@ -794,7 +794,18 @@ final class KnownFaults {
                             tested(
                                     148,
                                     "earlier releases of Odradek: the recovery from a lost majority leaves partitions without a leader",
-                                    "LostMajorityScheduleTest.survivorEndsWithLeadersAndLosesOnlyWhatThePlanNames")));
+                                    "LostMajorityScheduleTest.survivorEndsWithLeadersAndLosesOnlyWhatThePlanNames")),
+                    section(
+                            "Append times and waiting fetches",
+                            tested(
+                                    149,
+                                    "earlier releases of Odradek: log append times fall, because the clock is read before the lock is taken",
+                                    "LogAppendTimeTest.batchThatIsOvertakenAfterItsValidationGetsALaterTime"),
+                            tested(
+                                    150,
+                                    "earlier releases of Odradek: a fetch with a minimum size sleeps through a committed transaction",
+                                    "FetchWakeUpTest.markerCountsAsAllThatItMakesReadable",
+                                    "FetchWakeUpScheduleTest.fetchRespondsExactlyWhenItHasItsMinimum")));
 
     private KnownFaults() {}
 

@@ -17,6 +17,8 @@ import dev.odradek.broker.simulation.workload.group.GroupWorkload;
 import dev.odradek.broker.simulation.workload.group.ShareWorkload;
 import dev.odradek.broker.simulation.workload.legacy.LegacyWorkload;
 import dev.odradek.broker.simulation.workload.mirror.MirrorWorkload;
+import dev.odradek.broker.simulation.workload.partition.AppendTimeWorkload;
+import dev.odradek.broker.simulation.workload.partition.WaitingConsumer;
 import dev.odradek.broker.simulation.workload.quota.QuotaWorkload;
 import dev.odradek.broker.simulation.workload.recovery.ScrubWorkload;
 import dev.odradek.broker.simulation.workload.registry.RegistryWorkload;
@@ -41,6 +43,9 @@ final class Workloads {
                 case WRONG_EPOCH_START -> workloads.add(WrongEpochStart::new);
                 case MISSED_UNCLEAN_ELECTION -> workloads.add(MissedUncleanElection::new);
                 case UNCLEAN_ELECTIONS -> workloads.add(UncleanElections.plan(setup));
+                case APPEND_TIMES -> workloads.add(AppendTimeWorkload.plan(setup));
+                case FETCH_MINIMUMS ->
+                        workloads.add((cluster, _) -> WaitingConsumer.inEveryBroker(cluster));
                 case LEGACY_CLIENTS ->
                         workloads.add(
                                 (cluster, topics) -> new LegacyWorkload(cluster, topics, scenario));

@@ -6,6 +6,10 @@ import java.util.List;
 public final class PlantedPartition {
     private PlantedPartition() {}
 
+    public static int committedBytes(DelayedOperations.Completed completed) {
+        return completed.committedBytes();
+    }
+
     public static List<Integer> surelyInSync(Leadership.Leading leading) {
         return leading.isr();
     }

@@ -44,6 +44,8 @@ public enum Preset {
                     entry(Trait.TIERING, 8),
                     entry(Trait.SHORT_CATALOG_TIMEOUT, 50),
                     entry(Trait.REGISTRY, 2),
+                    entry(Trait.APPEND_TIMES, 10),
+                    entry(Trait.FETCH_MINIMUMS, 15),
                     entry(Trait.LEGACY_CLIENTS, 4),
                     entry(Trait.MIRROR, 3),
                     entry(Trait.SCRUB, 15),

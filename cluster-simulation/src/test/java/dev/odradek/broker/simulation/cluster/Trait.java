@@ -69,6 +69,10 @@ public enum Trait {
     SMALL_SEGMENTS(25),
     RECORD_DELETIONS(20),
     UNCLEAN_ELECTIONS(10),
+    /// All topics use `LogAppendTime`, and the appends to one partition overtake each other.
+    APPEND_TIMES(0),
+    /// Consumers with a minimum size wait at the end of every replica.
+    FETCH_MINIMUMS(0),
     /// Old clients produce and consume message formats 0 and 1.
     LEGACY_CLIENTS(0),
     /// The cluster is the target of a mirror.
@@ -162,6 +166,8 @@ public enum Trait {
                     Set.of(ONE_REPLICA, TWO_REPLICAS, MIN_ISR_ALL, RIVAL_LEADERS);
             // The checks of tiered topics rely on the leader epochs of every replica.
             case TIERING -> Set.of(WRONG_EPOCH_START);
+            // Its checks tell copies from client writes by their timestamps.
+            case MIRROR -> Set.of(APPEND_TIMES);
             // Kafka 4 rejects old clients and copy writes.
             case UPGRADE -> Set.of(LEGACY_CLIENTS, MIRROR);
             // No older release has share.version 2.

@@ -33,6 +33,11 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         PlantedClusterBugs.AFTER_UNCLEAN_ELECTIONS,
                         Trait.UNCLEAN_ELECTIONS),
                 shortRuns(PlantedClusterBugs.IN_SHORT_RUNS),
+                shortRuns(PlantedPartitionBugs.IN_APPEND_TIMES, Trait.APPEND_TIMES),
+                shortRuns(
+                        PlantedPartitionBugs.IN_FETCH_WAITS,
+                        Trait.FETCH_MINIMUMS,
+                        Trait.TRANSACTIONS),
                 cluster(Preset.LOSSES, PlantedLossBugs.ALL),
                 shortRuns(PlantedLossBugs.IN_REPAIRS, Trait.SCRUB),
                 shortRuns(PlantedTransactionBugs.IN_SHORT_RUNS, Trait.TRANSACTIONS),
