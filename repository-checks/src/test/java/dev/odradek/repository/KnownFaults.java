@@ -796,7 +796,7 @@ final class KnownFaults {
                                     "earlier releases of Odradek: the recovery from a lost majority leaves partitions without a leader",
                                     "LostMajorityScheduleTest.survivorEndsWithLeadersAndLosesOnlyWhatThePlanNames")),
                     section(
-                            "Append times and waiting fetches",
+                            "Shortcuts",
                             tested(
                                     149,
                                     "earlier releases of Odradek: log append times fall, because the clock is read before the lock is taken",
@@ -805,7 +805,19 @@ final class KnownFaults {
                                     150,
                                     "earlier releases of Odradek: a fetch with a minimum size sleeps through a committed transaction",
                                     "FetchWakeUpTest.markerCountsAsAllThatItMakesReadable",
-                                    "FetchWakeUpScheduleTest.fetchRespondsExactlyWhenItHasItsMinimum")));
+                                    "FetchWakeUpScheduleTest.fetchRespondsExactlyWhenItHasItsMinimum"),
+                            tested(
+                                    151,
+                                    "earlier releases of Odradek: a request starts while an earlier one of its connection is waiting",
+                                    "RequestSequenceTest.requestsSentAheadHaveTheResultsOfSequentialOnes"),
+                            tested(
+                                    152,
+                                    "earlier releases of Odradek: a stalled follower doubles all records of a producer without idempotence",
+                                    "PipelineTest.atMostFiveRequestsWithoutProducerIdOverlap"),
+                            tested(
+                                    153,
+                                    "earlier releases of Odradek: one unreplicated commit blocks every read of its coordinator shard",
+                                    "ShardReadScheduleTest.readsShowCommittedStateWithoutWaitingForOtherChanges")));
 
     private KnownFaults() {}
 

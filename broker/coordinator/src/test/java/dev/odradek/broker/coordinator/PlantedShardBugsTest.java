@@ -24,15 +24,15 @@ class PlantedShardBugsTest extends PlantedBugSuite {
 
     private static final List<PlantedBug> READ_BUGS =
             List.of(
-                    bug(161, "UNCOMMITTED_STATE_SHOWN")
+                    bug(153, "UNCOMMITTED_STATE_SHOWN")
                             .describedAs("reads show the latest state")
                             .plantedBy(dropCall("groups.shard.UndoMap", "visible", "view"))
                             .foundBy(ShardReadSchedule.READS_SHOW_COMMITTED_STATE, 1, BUILD),
-                    bug(162, "ACKNOWLEDGED_WRITE_HIDDEN")
+                    bug(153, "ACKNOWLEDGED_WRITE_HIDDEN")
                             .describedAs("a new coordinator trusts its lagging high watermark")
                             .plantedBy(dropCall("groups.shard.ShardCore", "loaded", "inherit"))
                             .foundBy(ShardReadSchedule.READS_SHOW_COMMITTED_STATE, 1, BUILD),
-                    bug(163, "READ_BLOCKED_BY_ANOTHER_GROUP")
+                    bug(153, "READ_BLOCKED_BY_ANOTHER_GROUP")
                             .describedAs("reads wait until all earlier records are committed")
                             .plantedBy(
                                     dropCall(

@@ -37,13 +37,13 @@ final class PlantedPipelineBugs {
                                             "isIdle",
                                             PLANTED + "alwaysIdle"))
                             .foundBy(PipelineChecks.REQUESTS_START_IN_ORDER, BUILD),
-                    bug(119, "REQUESTS_OVERLAP")
+                    bug(151, "REQUESTS_OVERLAP")
                             .describedAs("A request starts while an earlier one is waiting")
                             .plantedBy(
                                     replaceCall(
                                             PIPELINE, "overlap", "of", PLANTED + "alwaysOverlap"))
                             .foundBy(PipelineChecks.REQUESTS_RUN_IN_ORDER, BUILD),
-                    bug(119, "DUPLICABLE_WRITES_UNLIMITED")
+                    bug(152, "DUPLICABLE_WRITES_UNLIMITED")
                             .describedAs("Any number of writes without a producer ID overlap")
                             .plantedBy(
                                     dropCall(
