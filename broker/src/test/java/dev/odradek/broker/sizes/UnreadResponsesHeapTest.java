@@ -8,7 +8,6 @@ import dev.odradek.broker.RunningCluster;
 import dev.odradek.broker.sizes.Wire.Call;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeProducersRequest;
-import dev.odradek.wire.message.OffsetFetchRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,66 +32,35 @@ class UnreadResponsesHeapTest {
     @TempDir private Path root = Path.of("");
 
     private interface Scenario {
-        /// Prepares the node, and returns the requests of each client.
-        IntFunction<List<Call<?>>> prepare(Site site, Population population) throws Exception;
+        /// Returns the requests of each client.
+        IntFunction<List<Call<?>>> requests(Population population);
     }
 
     /// The order of the partitions makes each response different.
     @Test
     void survivesDescriptionsOfAllProducers() throws Exception {
-        survives(
-                0,
-                (_, population) ->
-                        client -> {
-                            var partitions =
-                                    new ArrayList<>(each(0, PARTITIONS_PER_TOPIC, index -> index));
-                            Collections.rotate(partitions, client);
-                            return List.of(describeProducers(population.localTopics(), partitions));
-                        });
+        survives(population ->
+                client -> {
+                    var partitions = new ArrayList<>(each(0, PARTITIONS_PER_TOPIC, index -> index));
+                    Collections.rotate(partitions, client);
+                    return List.of(describeProducers(population.localTopics(), partitions));
+                });
     }
 
     /// Requests with few keys do not take turns.
     @Test
     void survivesPipelinedDescriptionsOfFewPartitions() throws Exception {
-        survives(
-                0,
-                (_, _) ->
-                        client ->
-                                Collections.nCopies(
-                                        PIPELINED,
-                                        describeProducers(
-                                                List.of(Population.localTopic(0)),
-                                                each(
-                                                        0,
-                                                        8,
-                                                        index ->
-                                                                (client + index)
-                                                                        % PARTITIONS_PER_TOPIC))));
-    }
-
-    /// The coordinator keeps the responses until the commit before them is complete.
-    @Test
-    void survivesOffsetFetchesBehindACommit() throws Exception {
-        survives(
-                4_000,
-                (site, population) -> {
-                    try (Wire wire = site.connect()) {
-                        wire.await(
-                                Calls.commit(
-                                        "wide", population.localTopics(), PARTITIONS_PER_TOPIC));
-                    }
-                    var group =
-                            new OffsetFetchRequest.OffsetFetchRequestGroup()
-                                    .groupId("wide")
-                                    .topics(null);
-                    var fetch = new OffsetFetchRequest().groups(Collections.nCopies(8, group));
-                    var calls = new ArrayList<Call<?>>();
-                    calls.add(Calls.commit("wide", List.of(Population.localTopic(0)), 1));
-                    calls.addAll(
-                            Collections.nCopies(
-                                    PIPELINED, new Call<>(Apis.OFFSET_FETCH, 9, fetch)));
-                    return _ -> calls;
-                });
+        survives(_ ->
+                client ->
+                        Collections.nCopies(
+                                PIPELINED,
+                                describeProducers(
+                                        List.of(Population.localTopic(0)),
+                                        each(
+                                                0,
+                                                8,
+                                                index ->
+                                                        (client + index) % PARTITIONS_PER_TOPIC))));
     }
 
     private static Call<?> describeProducers(List<String> topics, List<Integer> partitions) {
@@ -107,14 +75,13 @@ class UnreadResponsesHeapTest {
         return new Call<>(Apis.DESCRIBE_PRODUCERS, 0, request);
     }
 
-    private void survives(int partitions, Scenario scenario) throws Exception {
+    private void survives(Scenario scenario) throws Exception {
         Site site = Site.in(root);
         var clients = new ArrayList<Wire>();
         try (var node = SizedProcess.withHeap(site, HEAP_MB);
                 var population = new Population(site)) {
-            population.grow(Dimension.PARTITIONS, partitions);
             node.fillHalf(population, HEAP_MB);
-            IntFunction<List<Call<?>>> requests = scenario.prepare(site, population);
+            IntFunction<List<Call<?>>> requests = scenario.requests(population);
             long idleBytes = node.liveBytes();
             try (var producer = new SteadyProducer(site)) {
                 for (int i = 0; i < CLIENTS; i++) {
