@@ -1,0 +1,248 @@
+package dev.odradek.compat.comparison;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.hostile.Wire;
+import dev.odradek.compat.releases.MessageCodec;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Runs the same checks on Kafka and on Odradek, where a shortcut could change what a client sees.
+/// Broker 1 leads every partition, and broker 2 follows.
+@Tag("long")
+class ShortcutsAgreeWithKafkaIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /// A fetch that misses its data waits longer than the test does.
+    private static final long FETCH_WAIT_MS = 3 * TIMEOUT.toMillis();
+
+    private static final Shape SHAPE =
+            new Shape(List.of(Shape.Role.COMBINED, Shape.Role.BROKER), Shape.Voters.STATIC);
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "broker.session.timeout.ms", "120000",
+                    "min.insync.replicas", "2",
+                    "offsets.commit.timeout.ms", "2000",
+                    "offsets.topic.num.partitions", "1",
+                    "transaction.state.log.min.isr", "2",
+                    "transaction.state.log.num.partitions", "1",
+                    "transaction.state.log.replication.factor", "2");
+
+    @ParameterizedTest
+    @EnumSource
+    void clientsSeeTheSame(Node.Kind kind) throws Exception {
+        try (var cluster = Cluster.create("shortcuts/" + kind, SHAPE, SETTINGS).of(kind)) {
+            cluster.format().start();
+            Clients clients = Clients.of(cluster.bootstrap());
+            createTopics(clients);
+            try (var wire = new Wire(cluster.member(Side.LEADER).node().port())) {
+                requestsSeeEarlierOnes(wire, clients);
+                appendTimesRise(clients);
+                commitEndsTheWaitForAMinimum(wire, clients);
+                awaitSuccess(wire, commit("idle", 1));
+                awaitSuccess(wire, commit("busy", 2));
+                cluster.member(Side.FOLLOWER).pause();
+                try {
+                    readsShowTheCommittedState(wire);
+                } finally {
+                    cluster.member(Side.FOLLOWER).resume();
+                }
+            }
+        }
+    }
+
+    private static void createTopics(Clients clients) throws Exception {
+        Map<Integer, List<Integer>> replicas = Map.of(0, List.of(Side.LEADER, Side.FOLLOWER));
+        var timed = Map.of("message.timestamp.type", "LogAppendTime", "flush.messages", "1");
+        try (var admin = clients.admin()) {
+            Await.within(TIMEOUT)
+                    .until("two brokers", () -> admin.describeCluster().nodes().get().size() == 2);
+            admin.createTopics(
+                            List.of(
+                                    new NewTopic("ordered", replicas),
+                                    new NewTopic("timed", replicas).configs(timed),
+                                    new NewTopic("transactions", replicas),
+                                    new NewTopic("__consumer_offsets", replicas)
+                                            .configs(Map.of("cleanup.policy", "compact"))))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static void requestsSeeEarlierOnes(Wire wire, Clients clients) throws Exception {
+        awaitSuccess(wire, endOffset());
+        var requests = new ArrayList<>(Collections.nCopies(20, produce()));
+        requests.add(endOffset());
+        send(wire, requests);
+        for (long offset : LongStream.range(0, 20).toArray()) {
+            assertThat(receive(wire, produce()).findPath("baseOffset").asLong()).isEqualTo(offset);
+        }
+        assertThat(receive(wire, endOffset()).findPath("offset").asLong()).isEqualTo(20);
+
+        Request fetch = fetch("ordered", 20, 1);
+        send(wire, List.of(fetch, endOffset()));
+        try (var producer = clients.producer()) {
+            var _ = producer.send(new ProducerRecord<>("ordered", new byte[1])).get();
+        }
+        assertThat(receive(wire, fetch).findPath("highWatermark").asLong()).isEqualTo(21);
+        assertThat(receive(wire, endOffset()).findPath("offset").asLong()).isEqualTo(21);
+    }
+
+    /// Large compressed batches take long to validate, so small ones overtake them. The consumer
+    /// verifies the checksums.
+    private static void appendTimesRise(Clients clients) {
+        int producers = 4;
+        int records = 100;
+        CompletableFuture.allOf(
+                        IntStream.range(0, producers)
+                                .mapToObj(seed ->
+                                        CompletableFuture.runAsync(
+                                                () -> writeOneByOne(clients, seed, records),
+                                                Thread::startVirtualThread))
+                                .toArray(CompletableFuture<?>[]::new))
+                .join();
+        var times = new ArrayList<Long>();
+        try (var consumer = clients.with("auto.offset.reset", "earliest").consumer()) {
+            consumer.assign(List.of(new TopicPartition("timed", 0)));
+            Await.within(TIMEOUT)
+                    .repeatUntil(
+                            "all records",
+                            () -> times.size() == producers * records,
+                            () ->
+                                    consumer.poll(Duration.ofSeconds(1))
+                                            .forEach(record -> times.add(record.timestamp())));
+        }
+        assertThat(times).isSorted();
+    }
+
+    private static void writeOneByOne(Clients clients, int seed, int records) {
+        var random = new Random(seed);
+        try (var producer = clients.with("compression.type", "gzip").producer()) {
+            for (int i = 0; i < records; i++) {
+                byte[] value = new byte[random.nextBoolean() ? 10 : 900_000];
+                var _ = producer.send(new ProducerRecord<>("timed", value));
+                producer.flush();
+            }
+        }
+    }
+
+    private static void commitEndsTheWaitForAMinimum(Wire wire, Clients clients) throws Exception {
+        try (var producer = clients.with("transactional.id", "id").producer()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            var _ = producer.send(new ProducerRecord<>("transactions", new byte[100_000])).get();
+            Request fetch = fetch("transactions", 0, 50_000).with("isolationLevel", 1);
+            send(wire, List.of(fetch));
+            assertThat(wire.receive(Duration.ofMillis(500))).isEqualTo(new Wire.Result.Silence());
+
+            producer.commitTransaction();
+
+            assertThat(receive(wire, fetch).findPath("lastStableOffset").asLong()).isEqualTo(2);
+        }
+    }
+
+    private static void readsShowTheCommittedState(Wire wire) throws IOException {
+        // The errors prove that these records were not replicated.
+        assertThat(Side.succeeded(call(wire, commit("busy", 3)))).isFalse();
+        assertThat(Side.succeeded(call(wire, commit("new", 4)))).isFalse();
+
+        assertThat(committedOffset(wire, "idle")).isEqualTo(1);
+        assertThat(committedOffset(wire, "busy")).isEqualTo(2);
+        assertThat(call(wire, new Request("ListGroups", 4, Map.of())).findValuesAsText("groupId"))
+                .containsExactlyInAnyOrder("idle", "busy");
+    }
+
+    private static long committedOffset(Wire wire, String group) throws IOException {
+        var topics = List.of(Map.of("name", "ordered", "partitionIndexes", List.of(0)));
+        var request = new Request("OffsetFetch", 7, Map.of("groupId", group, "topics", topics));
+        return call(wire, request).findPath("committedOffset").asLong();
+    }
+
+    private static Request commit(String group, long offset) {
+        var partitions = List.of(Map.of("partitionIndex", 0, "committedOffset", offset));
+        var topics = List.of(Map.of("name", "ordered", "partitions", partitions));
+        return new Request("OffsetCommit", 8, Map.of("groupId", group, "topics", topics));
+    }
+
+    private static Request produce() {
+        var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+        var partitions = List.of(Map.of("index", 0, "records", Utils.toArray(batch.buffer())));
+        var topics = List.of(Map.of("name", "ordered", "partitionData", partitions));
+        return new Request(
+                "Produce",
+                9,
+                Map.of("acks", -1, "timeoutMs", TIMEOUT.toMillis(), "topicData", topics));
+    }
+
+    private static Request endOffset() {
+        var partitions = List.of(Map.of("partitionIndex", 0, "timestamp", -1));
+        var topics = List.of(Map.of("name", "ordered", "partitions", partitions));
+        return new Request("ListOffsets", 7, Map.of("replicaId", -1, "topics", topics));
+    }
+
+    private static Request fetch(String topic, long offset, int minBytes) {
+        var partitions =
+                List.of(
+                        Map.of(
+                                "partition",
+                                0,
+                                "fetchOffset",
+                                offset,
+                                "partitionMaxBytes",
+                                1 << 20));
+        var topics = List.of(Map.of("topic", topic, "partitions", partitions));
+        return new Request(
+                "Fetch",
+                12,
+                Map.of("maxWaitMs", FETCH_WAIT_MS, "minBytes", minBytes, "topics", topics));
+    }
+
+    private static void awaitSuccess(Wire wire, Request request) {
+        Await.within(TIMEOUT).until(request.toString(), () -> call(wire, request), Side::succeeded);
+    }
+
+    private static JsonNode call(Wire wire, Request request) throws IOException {
+        send(wire, List.of(request));
+        return receive(wire, request);
+    }
+
+    private static void send(Wire wire, List<Request> requests) throws IOException {
+        for (Request request : requests) {
+            wire.send(
+                    MessageCodec.REFERENCE.frame(
+                            request.api(), request.version(), request.fields()));
+        }
+    }
+
+    private static JsonNode receive(Wire wire, Request request) throws IOException {
+        if (wire.receive(TIMEOUT) instanceof Wire.Result.Response(ByteBuffer bytes)) {
+            return MessageCodec.REFERENCE.response(request.api(), request.version(), bytes);
+        }
+        throw new AssertionError("No response to " + request);
+    }
+}
