@@ -19,7 +19,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -75,6 +80,37 @@ class DynamicListenersTest {
         assertThat(brokerPortSeenBy(authority, "right")).isEqualTo(portWhenDescribed);
         assertThatThrownBy(() -> brokerPortSeenBy(authority, "wrong"))
                 .hasCauseInstanceOf(SaslAuthenticationException.class);
+    }
+
+    /// The test holds the worker at its log line, before it has finished the update.
+    @Test
+    void changeIsConfirmedOnlyOnceItIsInEffect() throws Exception {
+        node.start();
+        var isHeld = new CompletableFuture<Void>();
+        var release = new CompletableFuture<Void>();
+        Logger logger = Logger.getLogger(DynamicListeners.class.getName());
+        logger.setFilter(_ -> {
+            isHeld.complete(null);
+            release.join();
+            return false;
+        });
+        try (var _ = new CapturedLog(logger.getName(), Level.INFO)) {
+            var change =
+                    new FutureTask<Void>(() -> {
+                        set(extra("PLAINTEXT", 0));
+                        return null;
+                    });
+            Thread.startVirtualThread(change);
+            isHeld.get(1, TimeUnit.MINUTES);
+
+            assertThatThrownBy(() -> change.get(500, TimeUnit.MILLISECONDS))
+                    .isInstanceOf(TimeoutException.class);
+            release.complete(null);
+            change.get(1, TimeUnit.MINUTES);
+        } finally {
+            release.complete(null);
+            logger.setFilter(null);
+        }
     }
 
     @Test
