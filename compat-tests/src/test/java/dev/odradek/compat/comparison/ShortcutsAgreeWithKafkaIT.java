@@ -25,6 +25,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -63,6 +64,7 @@ class ShortcutsAgreeWithKafkaIT {
             try (var wire = new Wire(cluster.member(Side.LEADER).node().port())) {
                 requestsSeeEarlierOnes(wire, clients);
                 appendTimesRise(clients);
+                forwardedChangesKeepTheirOrder(cluster);
                 commitEndsTheWaitForAMinimum(wire, clients);
                 awaitSuccess(wire, commit("idle", 1));
                 awaitSuccess(wire, commit("busy", 2));
@@ -111,6 +113,52 @@ class ShortcutsAgreeWithKafkaIT {
         }
         assertThat(receive(wire, fetch).findPath("highWatermark").asLong()).isEqualTo(21);
         assertThat(receive(wire, endOffset()).findPath("offset").asLong()).isEqualTo(21);
+    }
+
+    /// The last response is large enough for Odradek to build it on a worker.
+    private static void forwardedChangesKeepTheirOrder(Cluster cluster) throws IOException {
+        Map<String, ?> topic = Map.of("name", "again", "numPartitions", 1, "replicationFactor", 1);
+        var create = new Request("CreateTopics", 7, Map.of("topics", List.of(topic)));
+        var delete =
+                new Request(
+                        "DeleteTopics",
+                        5,
+                        Map.of("topicNames", List.of("again"), "timeoutMs", TIMEOUT.toMillis()));
+        var requests = new ArrayList<>(List.of(create, delete, create, delete, create));
+        IntStream.rangeClosed(1, 10).forEach(days -> requests.add(retention(days * 86_400_000L)));
+        Map<String, ?> resource = Map.of("resourceType", Configs.TOPIC, "resourceName", "ordered");
+        var describe =
+                new Request(
+                        "DescribeConfigs",
+                        4,
+                        Map.of("resources", Collections.nCopies(100, resource)));
+        try (var wire = new Wire(cluster.member(Side.FOLLOWER).node().port())) {
+            send(wire, requests);
+            for (Request request : requests) {
+                assertThat(Side.errors(receive(wire, request)))
+                        .as("%s", request)
+                        .containsOnly(Errors.NONE);
+            }
+            // Kafka responds before the broker has applied a change.
+            Await.within(TIMEOUT)
+                    .until(
+                            "the last retention in every result",
+                            () -> call(wire, describe).findValuesAsText("value"),
+                            values -> Collections.frequency(values, "864000000") == 100);
+        }
+    }
+
+    private static Request retention(long ms) {
+        var change = Map.of("name", "retention.ms", "value", Long.toString(ms));
+        Map<String, ?> resource =
+                Map.of(
+                        "resourceType",
+                        Configs.TOPIC,
+                        "resourceName",
+                        "ordered",
+                        "configs",
+                        List.of(change));
+        return new Request("IncrementalAlterConfigs", 1, Map.of("resources", List.of(resource)));
     }
 
     /// Large compressed batches take long to validate, so small ones overtake them. The consumer
