@@ -90,12 +90,9 @@ final class DelayedProduce {
         public void onComplete(ErrorCode error) {
             if (context.loop().isOwner()) {
                 completePartition(this, error);
-            } else if (!context.loop().offer(() -> completePartition(this, error))) {
-                // Either the event loop's queue is full and the timer will respond, or the loop has
-                // shut down with its connections.
+            } else if (!context.loop().tryExecute(() -> completePartition(this, error))) {
                 log.debug(
-                        "Dropped a produce result for {} because its event loop is overloaded"
-                                + " or has shut down",
+                        "Dropped a produce result for {} because its event loop has shut down",
                         context.connection());
             }
         }

@@ -134,8 +134,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     @Override
     public final void onChange() {
         if (!partition.isLeader()) {
-            // If the event loop's queue is full, the timer ends the append instead.
-            loop.offer(this::abandon);
+            loop.tryExecute(this::abandon);
         }
     }
 

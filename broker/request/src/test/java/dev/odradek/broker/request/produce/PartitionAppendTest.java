@@ -109,6 +109,20 @@ class PartitionAppendTest {
     }
 
     @Test
+    void fullEventLoopDoesNotLoseTheLeaderChange() {
+        delayedAppend(TIMEOUT_MS);
+        boolean hasRoom = true;
+        while (hasRoom) {
+            hasRoom = loop.offer(() -> {});
+        }
+
+        partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        tasks.runDue();
+
+        assertThat(results).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
     void rejectedOrFailedAppendReturnsRetriableError() {
         delayedAppend(TIMEOUT_MS).reject();
         isBuggy = true;
