@@ -76,14 +76,10 @@ final class LogReader {
         // not cached as valid after it.
         int truncations = state.truncations;
         TruncationWatch watch = state.truncationWatch;
-        // A waiting fetch takes the offsets for what it has seen, so they must not be ahead of
-        // `end`.
-        End end;
-        LogOffsets offsets;
-        do {
-            end = state.end;
-            offsets = state.offsets();
-        } while (!end.equals(state.end));
+        End end = state.end;
+        // A waiting fetch takes the offsets for what it has seen, so they must not include a
+        // concurrent append.
+        LogOffsets offsets = state.offsets().upTo(end.offset());
         SegmentList segments = state.segments;
         if (fromOffset < offsets.logStartOffset() || fromOffset > end.offset()) {
             return new LogRead.OutOfRange(offsets.logStartOffset(), end.offset());

@@ -14,12 +14,15 @@ import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.record.BatchLayout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
@@ -106,6 +109,102 @@ final class LogReaderTest {
         int firstCalls = read.get().size();
 
         assertThat(read.get()).hasSizeLessThan(firstCalls);
+    }
+
+    @Test
+    void cachedPositionsChangeNoRead() {
+        Seeds.forEach(
+                10,
+                seed -> {
+                    var random = new SplittableRandom(seed);
+                    try (var drawn = new SimulatedLog(seed)) {
+                        for (int step = 0; step < 60; step++) {
+                            change(drawn, random);
+                            compareWithUncachedReads(drawn.log, random);
+                        }
+                    }
+                });
+    }
+
+    /// The batches differ in size, so that an outdated position shows.
+    private static void change(SimulatedLog drawn, SplittableRandom random) throws IOException {
+        PartitionLog log = drawn.log;
+        long end = log.logEndOffset();
+        switch (random.nextInt(10)) {
+            case 0 -> log.truncateTo(Math.max(0, end - random.nextInt(4)));
+            case 1 -> log.roll();
+            case 2 -> giveUpABatch(drawn, random);
+            case 3, 4 -> log.highWatermark(end - random.nextInt(3));
+            default ->
+                    log.appendAsFollower(
+                            batch().offset(end).epoch(0).ofSize(1, random.nextInt(10, 100)));
+        }
+    }
+
+    /// Replaces a segment with one in which the later batches have other positions.
+    private static void giveUpABatch(SimulatedLog drawn, SplittableRandom random)
+            throws IOException {
+        long offset = Math.max(0, drawn.log.logEndOffset() - random.nextInt(1, 5));
+        ByteBuf first = Unpooled.buffer();
+        var slice = (LogSlice) drawn.log.read(offset, 1, ReadBound.LOG_END, true);
+        slice.readInto(first);
+        slice.release();
+        if (first.isReadable()) {
+            drawn.files.corrupt(first.getLong(BatchLayout.BASE_OFFSET_AT));
+            SegmentRepair repair = drawn.locateDamage(first.getLong(BatchLayout.BASE_OFFSET_AT));
+            try (Patch patch = repair.newPatch(repair.ranges().getFirst())) {
+                patch.giveUpTo(patch.range().untilOffset());
+                assertThat(repair.install(List.of(patch), () -> false)).isTrue();
+            }
+        }
+    }
+
+    private static void compareWithUncachedReads(PartitionLog log, SplittableRandom random)
+            throws IOException {
+        for (int i = 0; i < 5; i++) {
+            long offset = Math.max(0, log.logEndOffset() - random.nextInt(6));
+            int maxBytes = random.nextBoolean() ? ALL : random.nextInt(400);
+            ReadBound bound = random.nextBoolean() ? ReadBound.LOG_END : ReadBound.HIGH_WATERMARK;
+            var uncached = new LogReader(log, stateOf(log));
+
+            assertThat(describe(log.read(offset, maxBytes, bound, true)))
+                    .isEqualTo(describe(uncached.read(offset, maxBytes, bound, true)));
+        }
+    }
+
+    private static List<Object> describe(LogRead read) throws IOException {
+        var slice = (LogSlice) read;
+        ByteBuf bytes = Unpooled.buffer();
+        slice.readInto(bytes);
+        slice.release();
+        return List.of(bytes, slice.nextOffset(), slice.offsets());
+    }
+
+    /// A waiting fetch would take the records below such offsets for read, and sleep through them.
+    @ParameterizedTest
+    @EnumSource
+    void reportsNoOffsetBeyondTheEndThatItHasRead(ReadBound bound) {
+        orders.append(1);
+        LogState state = stateOf(log);
+        LogState.End seen = state.end;
+        orders.append(1);
+        // The view of a reader that has loaded the end just before the second append and commit.
+        state.end = seen;
+
+        LogSlice slice = orders.read(0, ALL, bound);
+
+        assertThat(slice.sizeBytes()).isEqualTo(BATCH_BYTES);
+        assertThat(slice.offsets()).isEqualTo(new LogOffsets(0, 1, 1, 1));
+    }
+
+    private static LogState stateOf(PartitionLog log) {
+        try {
+            Field field = PartitionLog.class.getDeclaredField("state");
+            field.setAccessible(true);
+            return (LogState) field.get(log);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("PartitionLog has no field `state`", e);
+        }
     }
 
     @Test
