@@ -12,6 +12,7 @@ import dev.odradek.sim.MetadataOrder;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -80,6 +81,29 @@ final class GroupCommitTest {
 
         assertThat(log.recoveryPoint()).isEqualTo(100);
         assertThat(forces()).isEqualTo(1);
+    }
+
+    /// The model: a sync covers exactly the appends that were made before it began. Further ones
+    /// arrive while it runs.
+    @Test
+    void eachFlushCommitsWhatItsSyncHasCovered() {
+        var random = new SplittableRandom(1);
+        var covered = new ArrayList<Long>();
+        var committable = new ArrayList<Long>();
+        node.disk.onCall((call, path) -> {
+            if (call == DiskCall.FORCE && path.toString().endsWith(".log")) {
+                covered.add(log.logEndOffset());
+                append(random.nextInt(2));
+            }
+        });
+        log.onRequiredFlush(() -> committable.add(log.committableOffset()));
+
+        for (int round = 0; round < 100; round++) {
+            append(random.nextInt(1, 4));
+            node.tasks.runDue();
+        }
+
+        assertThat(committable).isEqualTo(covered).endsWith(log.logEndOffset());
     }
 
     @Test

@@ -10,9 +10,12 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -32,6 +35,33 @@ class HandleCacheTest {
         assertThat(first.file()).isSameAs(second.file());
         first.release();
         second.release();
+    }
+
+    /// Uses more files than the cache holds. Each has a size that no other has had.
+    @Test
+    void leaseIsOfTheFileThatHasThePathNow() throws IOException {
+        var random = new Random(1);
+        for (int step = 1; step <= 500; step++) {
+            Path path = directory.resolve("f" + random.nextInt(6));
+            Path other = directory.resolve("f" + random.nextInt(6));
+            if (!Files.exists(path)) {
+                assertThatThrownBy(() -> cache.leaseExisting(path))
+                        .isInstanceOf(NoSuchFileException.class);
+                Files.write(path, new byte[step]);
+            } else if (random.nextInt(10) == 0) {
+                Files.delete(path);
+                cache.invalidate(path);
+            } else if (random.nextInt(10) == 0) {
+                Files.move(path, other, StandardCopyOption.REPLACE_EXISTING);
+                cache.invalidate(path);
+                cache.invalidate(other);
+            } else {
+                FileLease lease = cache.leaseExisting(path);
+                assertThat(lease.file().sizeBytes()).isEqualTo(Files.size(path));
+                lease.release();
+            }
+        }
+        cache.close();
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +52,42 @@ class LogAppendTimeTest {
 
         assertThat(storedTimes()).containsExactly(2_000L, 3_000L);
         assertThat(respondedMs).isEqualTo(3_000);
+    }
+
+    /// The second partition gets the same batches in the order of their appends, one at a time.
+    @Test
+    void overtakenBatchesLeaveTheLogOfSequentialOnes() throws IOException {
+        Partition sequential = logs.led(1);
+        sequential.reconfigure(partition.log().config());
+        var random = new Random(1);
+
+        for (int i = 0; i < 50; i++) {
+            produceToBoth(sequential, random);
+        }
+
+        assertThat(content(partition)).isEqualTo(content(sequential));
+    }
+
+    private void produceToBoth(Partition sequential, Random random) {
+        // Some batches are duplicates, or out of sequence.
+        ByteBuf sent = batch(random.nextInt(-1, 20), random.nextInt(3), "v" + random.nextInt());
+        ByteBuf copy = sent.copy();
+        BatchAppender.Result result =
+                produce(
+                        partition,
+                        sent,
+                        () -> {
+                            logs.wallMs += random.nextInt(3);
+                            if (random.nextBoolean()) {
+                                produceToBoth(sequential, random);
+                            }
+                            logs.wallMs += random.nextInt(3);
+                        });
+
+        assertThat(result)
+                .usingRecursiveComparison()
+                .ignoringFields("message")
+                .isEqualTo(produce(sequential, copy, () -> {}));
     }
 
     @Test
@@ -118,16 +155,14 @@ class LogAppendTimeTest {
 
     /// Returns the log append time of the response.
     private long produce(ByteBuf batch, Runnable afterValidation) {
-        BatchAppender.Result result =
-                appender.append(
-                        partition,
-                        batch,
-                        true,
-                        true,
-                        VerificationGuard.NONE,
-                        0,
-                        _ -> afterValidation.run());
-        return ((BatchAppender.Appended) result).logAppendTimeMs();
+        return ((BatchAppender.Appended) produce(partition, batch, afterValidation))
+                .logAppendTimeMs();
+    }
+
+    private BatchAppender.Result produce(
+            Partition target, ByteBuf batch, Runnable afterValidation) {
+        return appender.append(
+                target, batch, true, true, VerificationGuard.NONE, 0, _ -> afterValidation.run());
     }
 
     private static ByteBuf compressed(Compression compression) {
@@ -139,13 +174,17 @@ class LogAppendTimeTest {
         return target;
     }
 
-    private List<Long> storedTimes() throws IOException {
-        var slice = (LogSlice) partition.log().read(0, 10_000, ReadBound.LOG_END, true);
+    private static ByteBuf content(Partition source) throws IOException {
+        var slice = (LogSlice) source.log().read(0, 100_000, ReadBound.LOG_END, true);
         ByteBuf bytes = Unpooled.buffer();
         slice.readInto(bytes);
         slice.release();
+        return bytes;
+    }
+
+    private List<Long> storedTimes() throws IOException {
         List<Long> times = new ArrayList<>();
-        for (var scanner = new BatchScanner().over(bytes); scanner.next(); ) {
+        for (var scanner = new BatchScanner().over(content(partition)); scanner.next(); ) {
             assertThat(scanner.batch().isCrcValid()).isTrue();
             assertThat(scanner.batch().isLogAppendTime()).isTrue();
             times.add(scanner.batch().maxTimestamp());
