@@ -368,11 +368,14 @@ public final class LogMaintenance {
     }
 
     /// Copies the state that can still change in a frozen log after [#copyStateFrom]: the high
-    /// watermark, transaction verifications, config and tiering state. Does not block on disk I/O.
+    /// watermark, transaction verifications, listeners, config and tiering state. Does not block on
+    /// disk I/O.
     public void copyLateChangesFrom(PartitionLog frozen) {
         LogState source = frozen.maintenance().state;
         producers.copyVerificationsFrom(source.producers);
         state.raiseHighWatermark(source.highWatermark);
+        state.onLogStartRaised = source.onLogStartRaised;
+        state.onRepaired = source.onRepaired;
         retainsTombstones = frozen.maintenance().retainsTombstones;
         reconfigure(source.config);
         copyTieringFrom(source);
@@ -381,7 +384,6 @@ public final class LogMaintenance {
     private void copyTieringFrom(LogState source) {
         state.tieredUpTo(source.tieredOffset);
         state.onRoll = source.onRoll;
-        state.onLogStartRaised = source.onLogStartRaised;
     }
 
     void reconfigure(LogConfig config) {

@@ -87,7 +87,8 @@ final class LogState {
     final AtomicBoolean isRewriting = new AtomicBoolean();
     volatile TieredOffset tieredOffset = TieredOffset.NONE;
     volatile @Nullable Runnable onRoll;
-    volatile @Nullable Runnable onLogStartRaised;
+    volatile Runnable onLogStartRaised = () -> {};
+    volatile Runnable onRepaired = () -> {};
 
     @GuardedBy("producers")
     private boolean isTruncating;
@@ -180,10 +181,7 @@ final class LogState {
             producers.logStartOffset(offset);
             updateFirstUnstableOffset();
         }
-        Runnable listener = onLogStartRaised;
-        if (listener != null) {
-            listener.run();
-        }
+        onLogStartRaised.run();
         return true;
     }
 

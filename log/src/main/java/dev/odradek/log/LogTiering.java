@@ -101,12 +101,6 @@ public final class LogTiering {
         state.onRoll = listener;
     }
 
-    /// Sets the listener to call when the log start offset advances. It may run with locks held, so
-    /// it must only submit a task. It is carried over by a replica move.
-    public void onLogStartRaised(Runnable listener) {
-        state.onLogStartRaised = listener;
-    }
-
     /// Returns the closed segments that have records above [#lastTieredOffset].
     public Backlog backlog() {
         SegmentList segments = state.segments;

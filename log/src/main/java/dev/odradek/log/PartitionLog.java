@@ -206,6 +206,12 @@ public final class PartitionLog {
         return state.startOffset;
     }
 
+    /// Sets the listener to call when the log start offset advances. It may run with any lock held,
+    /// so it must only leave a note for another thread. It is carried over by a replica move.
+    public void onLogStartRaised(Runnable listener) {
+        state.onLogStartRaised = listener;
+    }
+
     /// Returns an offset below which no crash can bring records back. It follows the log start
     /// offset through [#checkpointStartOffset].
     public long durableStartOffset() {

@@ -46,8 +46,11 @@ final class ProducerRepair {
         } finally {
             state.lock.unlock();
         }
+        state.onRepaired.run();
         state.environment.disk().syncDirectory(state.directory);
         ReplayMark.clear(repaired);
+        // The mark has limited reads of committed records.
+        state.onRepaired.run();
     }
 
     private void catchUp() throws IOException {

@@ -73,6 +73,8 @@ public final class SegmentRepair {
                     new BoundarySnapshots(state)
                             .decidedBefore(segment, ranges().getFirst().fromOffset()));
         }
+        // The damage may be smaller than was known.
+        state.onRepaired.run();
         return segment.isDamaged();
     }
 

@@ -123,6 +123,9 @@ final class SegmentSwap {
         } finally {
             state.lock.unlock();
         }
+        if (replaced.stream().anyMatch(Segment::isDamaged)) {
+            state.onRepaired.run();
+        }
         LogMoment.SWAP_ORIGINALS_REMOVED.reach();
         disk.syncDirectory(state.directory);
         state.lock.lock();

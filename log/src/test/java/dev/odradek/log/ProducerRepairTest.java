@@ -85,6 +85,30 @@ final class ProducerRepairTest {
     }
 
     @Test
+    void listenerFollowsEachStepThatLetsReadersAdvance() throws IOException {
+        damageAndReplay("t1 !c1 d");
+        PartitionLog log = orders.log;
+        var seen = new ArrayList<String>();
+        log.repair()
+                .onRepaired(() ->
+                        seen.add(
+                                "%d ranges, stable at %d, %s"
+                                        .formatted(
+                                                log.repair().unavailable().size(),
+                                                log.lastStableOffset(),
+                                                log.isDamaged() ? "damaged" : "intact")));
+
+        repairFirstDamagedSegment();
+
+        assertThat(seen)
+                .containsExactly(
+                        "1 ranges, stable at 0, damaged",
+                        "0 ranges, stable at 0, damaged",
+                        "0 ranges, stable at 3, damaged",
+                        "0 ranges, stable at 3, intact");
+    }
+
+    @Test
     void includesTheAppendsDuringTheRepair() throws IOException {
         damageAndReplay("t1 !c1 d / d");
         orders.files.before(DiskCall.WRITE, "3.snapshot", () -> append("t2"));

@@ -150,7 +150,7 @@ final class TieredSegmentsTest {
                                 new RetentionConfig(
                                         true, SimulatedLog.START_MS - timestampOf(4), -1, 0)));
         var raised = new AtomicInteger();
-        tiering.onLogStartRaised(raised::incrementAndGet);
+        log.onLogStartRaised(raised::incrementAndGet);
 
         assertThat(files.callsOf(log.maintenance()::expireTieredRecords)).isEmpty();
         log.deleteRecordsBefore(3);

@@ -20,11 +20,6 @@ public enum Exemption {
             "Two append times that the nodes' clocks have shown in that order, because a clock has jumped",
             "As in Kafka, the time is that of the leader's clock, so that a wrong one does not stick to later records"),
 
-    REPAIR_WAKES_NO_FETCH(
-            "NoFetchOversleeps",
-            "A fetch of a log with known damage",
-            "Records that a repair makes readable reach a waiting fetch only with later ones, or when its wait ends"),
-
     TRUNCATED_INTO_GAP(
             "RECOVERY_REPEATABLE",
             "A compacted log that was truncated into a gap, until its next append",

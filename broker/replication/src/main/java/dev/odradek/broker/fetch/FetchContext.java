@@ -87,6 +87,10 @@ sealed interface FetchContext {
     /// omits partitions known to be unchanged, so the result may differ between calls.
     List<SessionPartition> partitions(ReadBound bound);
 
+    /// Makes the next call of [#partitions] include the changed partitions whose notification is
+    /// still pending. That costs a few memory reads for each partition.
+    default void checkAllPartitions() {}
+
     /// The number of partitions in the fetch, including those that [#partitions] omits.
     int size();
 
@@ -303,6 +307,11 @@ sealed interface FetchContext {
         @Override
         public List<SessionPartition> partitions(ReadBound bound) {
             return session.toRead(bound);
+        }
+
+        @Override
+        public void checkAllPartitions() {
+            session.checkAllPartitions();
         }
 
         @Override

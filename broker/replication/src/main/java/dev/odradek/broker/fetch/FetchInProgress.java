@@ -110,6 +110,10 @@ final class FetchInProgress implements PartitionListener {
         if (context.pipeline() instanceof FetchPipeline pipeline) {
             queued = pipeline.enqueue(this::wakeSoon);
         }
+        if (!params.mayWait() && !params.fetcher().isFollower()) {
+            // Another thread may have committed a record, and not yet have notified the session.
+            context.checkAllPartitions();
+        }
         if (awaitsEarlierRequest()) {
             startTimer(List.of());
             acknowledge(context.unreadPositions());

@@ -27,4 +27,10 @@ record FetchParams(
         boolean isPipelined,
         FetchAuthorization authorization,
         FetchAdmission admission,
-        @Nullable ReplicaSelection selection) {}
+        @Nullable ReplicaSelection selection) {
+
+    /// Whether the fetch waits if its partitions have no records.
+    boolean mayWait() {
+        return waitMsMax > 0 && bytesMin > 0;
+    }
+}

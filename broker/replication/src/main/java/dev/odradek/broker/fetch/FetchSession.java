@@ -44,8 +44,8 @@ final class FetchSession {
     /// therefore do not show that it has registered again.
     private static final long REFRESH_MS = 5_000;
 
-    /// How often all partitions are checked for the changes that concern no records, and so notify
-    /// nobody: retention, a new ISR, or a move to another log directory.
+    /// How often all partitions are checked for the changes that concern no offsets, and so notify
+    /// no listener: a new ISR, or a move to another log directory.
     private static final long CHECK_MS = 500;
 
     /// The estimated heap of a partition, besides the name of its topic.
@@ -359,6 +359,11 @@ final class FetchSession {
     private void countFetchesOf(Collection<SessionPartition> counted) {
         int total = fetches;
         SessionPartition.count(counted, each -> each.takeUncountedFetches(total));
+    }
+
+    /// See [FetchContext#checkAllPartitions].
+    synchronized void checkAllPartitions() {
+        mustCheckAll = true;
     }
 
     /// Returns the partitions to read now, in serving order, omitting those known to be unchanged.

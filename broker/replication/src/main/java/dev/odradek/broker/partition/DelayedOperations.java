@@ -129,6 +129,11 @@ final class DelayedOperations {
                 : appends.bytesBetween(before, now);
     }
 
+    /// Counts later progress from the last stable offset after a repair, which may have lowered it.
+    void onRepaired(long repairedStableOffset) {
+        lastStableOffset = Math.min(lastStableOffset, repairedStableOffset);
+    }
+
     /// Called when everything below `recoveryPoint` has been flushed.
     Completed onFlush(long recoveryPoint) {
         return new Completed(flushWaiters.removeReached(recoveryPoint), ErrorCode.NONE);

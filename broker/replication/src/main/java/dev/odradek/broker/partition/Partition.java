@@ -55,6 +55,8 @@ public final class Partition {
         this.acknowledger = new AppendAcknowledger(state);
         this.deleter = new RecordDeleter(state);
         log.onRequiredFlush(acknowledger::onFlushCompleted);
+        log.onLogStartRaised(state.notifier::notifyRecordsDeleted);
+        log.repair().onRepaired(state::onRepaired);
     }
 
     public TopicPartition topicPartition() {

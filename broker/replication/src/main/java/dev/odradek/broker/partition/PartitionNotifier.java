@@ -49,6 +49,13 @@ final class PartitionNotifier {
         endListeners.progress(sizeBytes);
     }
 
+    void notifyRepaired() {
+        stableListeners.progress(PartitionListener.UNKNOWN_BYTES);
+        commitListeners.progress(PartitionListener.UNKNOWN_BYTES);
+        endListeners.progress(PartitionListener.UNKNOWN_BYTES);
+    }
+
+    /// Unlike the other methods, this may be called with locks held.
     void notifyRecordsDeleted() {
         stableListeners.offsetsChanged();
         commitListeners.offsetsChanged();

@@ -364,6 +364,17 @@ final class PartitionState {
                 : committed;
     }
 
+    /// Wakes all readers, because a repair has changed what they can read by an unknown amount.
+    void onRepaired() {
+        lock.lock();
+        try {
+            delayed.onRepaired(log.lastStableOffset());
+        } finally {
+            lock.unlock();
+        }
+        notifier.notifyRepaired();
+    }
+
     /// Removes and returns the DeleteRecords waiters whose offset all live replicas have reached.
     @GuardedBy("lock")
     List<CommitWaiter> completedDeletions() {

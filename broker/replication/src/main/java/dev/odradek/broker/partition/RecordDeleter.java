@@ -37,7 +37,6 @@ final class RecordDeleter {
             state.lock.unlock();
         }
         state.notifier.notifyCompleted(completed);
-        state.notifier.notifyRecordsDeleted();
         if (waits) {
             state.log().checkpointStartOffset(this::onStartCheckpointed);
             // Wake parked follower fetches, so that they see the new log start offset.

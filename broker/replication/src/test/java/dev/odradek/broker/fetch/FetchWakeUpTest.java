@@ -14,13 +14,20 @@ import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.Patch;
+import dev.odradek.log.SegmentRepair;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.record.ControlRecords;
 import dev.odradek.wire.record.EndTxnMarker;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -216,6 +223,63 @@ class FetchWakeUpTest {
         append(batch(LARGE));
 
         assertThat(node.partitionsWithRecords()).containsExactly(0);
+    }
+
+    @Test
+    void repairWakesAFetchWhoseHighWatermarkIsInTheDamage() throws IOException {
+        partition.apply(registration(BROKER, 1, REPLICAS, REPLICAS));
+        List<ByteBuf> batches = List.of(batch("a"), batch(LARGE), batch("c"), batch("d"));
+        batches.forEach(this::append);
+        replicate(2);
+        Path file = SegmentFiles.path(partition.log().directory(), 0, SegmentFiles.Kind.LOG);
+        int smallBytes = batches.getFirst().readableBytes();
+        int largeUntil = smallBytes + batches.get(1).readableBytes();
+        node.disk.flipBit(file, Byte.SIZE * (largeUntil - 2L));
+        node.disk.flipBit(file, Byte.SIZE * (largeUntil + smallBytes - 2L));
+        SegmentRepair repair = inspect();
+        park(request(0));
+
+        try (Patch patch = repair.newPatch(repair.ranges().getFirst())) {
+            patch.add(Unpooled.copiedBuffer(batches.get(1), batches.get(2)), 3);
+            assertThat(repair.install(List.of(patch), () -> false)).isTrue();
+        }
+        node.tasks.runDue();
+        node.runWorkers();
+
+        assertThat(node.partitionsWithRecords()).containsExactly(0);
+    }
+
+    @Test
+    void transactionThatARepairHasReopenedCountsAgain() throws IOException {
+        append(transactional(7, 0, LARGE));
+        end(7, true);
+        // Like a replay that finds the transaction open, this notifies no listener.
+        partition.log().truncateTo(1);
+        inspect();
+        park(request(0).isolationLevel(READ_COMMITTED));
+
+        end(7, true);
+
+        assertThat(node.partitionsWithRecords()).containsExactly(0);
+    }
+
+    @Test
+    void deletionOfAnOpenTransactionWakesTheFetchThatWaitsForIt() {
+        append(transactional(7, 0, LARGE));
+        park(request(0).isolationLevel(READ_COMMITTED));
+
+        partition.deleteRecordsBefore(1, _ -> {});
+        node.tasks.runDue();
+
+        assertThat(node.returned().getFirst().errorCode())
+                .isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE.code());
+    }
+
+    private SegmentRepair inspect() throws IOException {
+        partition.log().repair().suspect(0, "a test has changed it");
+        SegmentRepair repair = partition.log().repair().damaged().getFirst();
+        repair.inspect(() -> false);
+        return repair;
     }
 
     private void park(FetchRequest request) {

@@ -112,24 +112,6 @@ class FetchWatchTest {
         assertThat(node.returned()).extracting(PartitionData::logStartOffset).containsExactly(1L);
     }
 
-    /// Retention notifies no listener.
-    @ParameterizedTest
-    @CsvSource({"499, 0", "500, 1"})
-    void idleSessionLearnsOfRetentionWithinHalfASecond(long elapsedMs, int returned) {
-        node.append(partition, 10);
-        FetchRequest atEnd = request(0);
-        partitionOf(atEnd, 0).fetchOffset(1);
-        int session = node.openSession(atEnd);
-        poll(session, 1);
-        poll(session, 2);
-
-        partition.log().deleteRecordsBefore(1);
-        node.tasks.runForMs(elapsedMs);
-        poll(session, 3);
-
-        assertThat(node.returned()).hasSize(returned);
-    }
-
     @Test
     void cancelingAPipelinedRequestCompletesTheNextOne() {
         int session = node.openSession(pipelined(request(0)));

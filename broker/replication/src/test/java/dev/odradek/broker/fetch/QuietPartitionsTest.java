@@ -20,6 +20,7 @@ import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogSlice;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -38,12 +39,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that a fetch session reads a partition again only if it may have changed, and misses no
@@ -119,6 +120,8 @@ class QuietPartitionsTest {
         sessionId = responses.getLast().sessionId();
         assertThat(sessionId).isPositive();
         epoch = 1;
+        // One fetch finds the partitions quiet, and the next stops visiting them.
+        fetch(0, request(Map.of()));
         fetch(0, request(Map.of()));
         lookedUp.clear();
         responses.clear();
@@ -189,7 +192,7 @@ class QuietPartitionsTest {
         fetch(0, request(Map.of()));
 
         assertThat(lookedUp).isEmpty();
-        assertThat(counted.count()).isEqualTo(3 * PARTITIONS);
+        assertThat(counted.count()).isEqualTo(4 * PARTITIONS);
     }
 
     @Test
@@ -202,21 +205,36 @@ class QuietPartitionsTest {
         assertThat(lookedUp).isEmpty();
     }
 
-    /// A fetch that visited the idle partitions would notice their new log start offsets.
     @Test
     void visitsOnlyPartitionsThatHaveNotifiedIt() {
-        IntStream.range(0, PARTITIONS).forEach(this::append);
-        fetch(0, request(positions(1, 1, 1)));
-        sessionId = responses.getLast().sessionId();
-        fetch(0, request(Map.of()));
-        fetch(0, request(Map.of()));
-        lookedUp.clear();
-        partitions.forEach(each -> each.log().deleteRecordsBefore(1));
+        createIdleSession();
+        commitWithoutNotification(0);
 
         append(1);
-        fetch(0, request(Map.of()));
+        fetch(500, request(Map.of()));
 
         assertThat(lookedUp).containsOnly(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "500, 0"})
+    void fetchThatCannotWaitFindsACommitBeforeItsNotification(int waitMs, int minBytes) {
+        createIdleSession();
+        commitWithoutNotification(0);
+
+        fetch(waitMs, request(Map.of()).minBytes(minBytes));
+
+        assertThat(returnedPartitions())
+                .extracting(PartitionData::highWatermark)
+                .containsExactly(1L);
+        assertThat(lookedUp).containsOnly(0);
+    }
+
+    /// Acts as a thread that is preempted just after it has raised the high watermark.
+    private void commitWithoutNotification(int index) {
+        PartitionLog log = partitions.get(index).log();
+        log.appendAsLeader(batch("a"), 0, AppendOrigin.CLIENT);
+        log.highWatermark(log.logEndOffset());
     }
 
     @Test
@@ -343,26 +361,26 @@ class QuietPartitionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void reportsNewLogStartOffset(boolean isRequested) {
-        append(0);
         append(1);
-        fetch(0, request(positions(1, 1, 0)));
+        fetch(0, request(positions(0, 1, 0)));
         sessionId = responses.getLast().sessionId();
         epoch = 1;
+        fetch(0, request(Map.of()));
         fetch(0, request(Map.of()));
         responses.clear();
 
         if (isRequested) {
             assertThat(partitions.get(1).deleteRecordsBefore(1, _ -> {})).isEqualTo(ErrorCode.NONE);
         } else {
-            // Like retention, which notifies nobody.
+            // Like retention, or a follower that takes the offset from its leader.
             partitions.get(1).log().deleteRecordsBefore(1);
-            tasks.runForMs(500);
         }
-        fetch(0, request(Map.of()));
+        append(0);
+        fetch(500, request(Map.of()));
 
         assertThat(returnedPartitions())
                 .extracting(PartitionData::logStartOffset)
-                .containsExactly(1L);
+                .containsExactly(0L, 1L);
     }
 
     @Test

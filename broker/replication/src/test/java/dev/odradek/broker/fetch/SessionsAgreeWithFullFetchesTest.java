@@ -15,8 +15,10 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.sim.Seeds;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -38,9 +40,16 @@ import org.junit.jupiter.api.Test;
 class SessionsAgreeWithFullFetchesTest {
     private static final short VERSION = 12;
     private static final int PARTITIONS = 3;
+
+    /// A further partition, whose record is fetched again and again. Each fetch therefore completes
+    /// at once although it may wait, and relies on the notifications of the other partitions.
+    private static final int BUSY = PARTITIONS;
+
     private static final int FOLLOWER = 2;
     private static final int STEPS = 200;
     private static final int BYTES_MAX = 1_000_000;
+    private static final LogConfig CONFIG =
+            LogConfig.defaults().with(new RetentionConfig(true, -1, 0, 0));
 
     @Test
     void sessionMissesNoChange() {
@@ -101,11 +110,13 @@ class SessionsAgreeWithFullFetchesTest {
                             clock,
                             new FetchService.Limits(BYTES_MAX, 300_000, true));
             List<Integer> replicas = List.of(BROKER, FOLLOWER);
-            for (int index = 0; index < PARTITIONS; index++) {
-                partitions.add(logs.partition(index));
+            for (int index = 0; index <= BUSY; index++) {
+                partitions.add(logs.partition(TOPIC, index, CONFIG));
                 partitions.getLast().apply(registration(BROKER, 0, replicas, replicas));
                 seek(index, 0);
             }
+            var _ = partitions.get(BUSY).append(batch("a"), AppendOrigin.CLIENT, true);
+            replicate(partitions.get(BUSY));
         }
 
         void compare() {
@@ -124,11 +135,12 @@ class SessionsAgreeWithFullFetchesTest {
             Partition partition = partitions.get(index);
             long startOffset = partition.log().logStartOffset();
             long committed = random.nextLong(startOffset, partition.log().highWatermark() + 1);
-            switch (random.nextInt(12)) {
+            switch (random.nextInt(13)) {
                 case 0, 1 -> produce(partition);
                 case 2, 3 -> replicate(partition);
                 case 4 -> partition.deleteRecordsBefore(committed, _ -> {});
                 case 5 -> seek(index, committed);
+                case 6 -> partition.log().maintenance().applyRetention();
                 default -> fetchBothWays();
             }
         }
@@ -163,7 +175,7 @@ class SessionsAgreeWithFullFetchesTest {
             results.add(new Result(new TreeMap<>(known), full));
 
             known.forEach((index, view) -> {
-                if (view.recordBytes() > 0) {
+                if (view.recordBytes() > 0 && index != BUSY) {
                     seek(index, view.highWatermark());
                 }
             });
@@ -192,7 +204,11 @@ class SessionsAgreeWithFullFetchesTest {
                                             .partition(index)
                                             .fetchOffset(offset)
                                             .partitionMaxBytes(BYTES_MAX)));
-            return new FetchRequest().maxBytes(BYTES_MAX).topics(List.of(topic));
+            return new FetchRequest()
+                    .minBytes(1)
+                    .maxWaitMs(500)
+                    .maxBytes(BYTES_MAX)
+                    .topics(List.of(topic));
         }
 
         private static Map<Integer, View> views(FetchResponse response) {

@@ -31,7 +31,6 @@ final class Alarm implements PartitionListener {
     void open() {
         replica.watch(this);
         replica.log().tiering().onRoll(wake);
-        replica.log().tiering().onLogStartRaised(wake);
     }
 
     void close() {
@@ -84,6 +83,12 @@ final class Alarm implements PartitionListener {
                 || (offset != NEVER && replica.log().lastStableOffset() >= offset)) {
             wake.run();
         }
+    }
+
+    /// For a listener to the high watermark, only the log start offset can have changed.
+    @Override
+    public void onOffsetsChanged() {
+        wake.run();
     }
 
     @Override

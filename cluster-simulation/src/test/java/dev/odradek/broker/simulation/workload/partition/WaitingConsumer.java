@@ -19,7 +19,6 @@ import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.ReleasableRecords;
-import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.message.FetchRequest;
@@ -98,7 +97,7 @@ public final class WaitingConsumer {
     private void poll() {
         if (cancel == null) {
             fetch();
-        } else if (cluster.isHealed() || Exemption.REPAIR_WAKES_NO_FETCH.appliesIf(hasDamage())) {
+        } else if (cluster.isHealed()) {
             cancel.run();
         } else {
             check();
@@ -106,10 +105,6 @@ public final class WaitingConsumer {
         if (cancel != null || !cluster.isHealed()) {
             pollLater();
         }
-    }
-
-    private boolean hasDamage() {
-        return replicas.stream().anyMatch(each -> each.log().isDamaged());
     }
 
     private void fetch() {
