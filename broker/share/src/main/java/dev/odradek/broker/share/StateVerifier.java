@@ -22,7 +22,10 @@ final class StateVerifier {
         /// A read is in flight, and deliveries continue.
         BACKGROUND,
         /// A read is in flight, and deliveries wait for it.
-        BLOCKING
+        BLOCKING,
+        /// A read is in flight that may precede a reset that a new reader must see. Deliveries wait
+        /// for another read.
+        OUTDATED
     }
 
     private final SharePartition owner;
@@ -52,7 +55,7 @@ final class StateVerifier {
 
     /// Whether deliveries must wait for the verification in flight.
     boolean isBlocking() {
-        return phase == Phase.BLOCKING;
+        return phase == Phase.BLOCKING || phase == Phase.OUTDATED;
     }
 
     /// Reads the stored state again if necessary, and closes the share-partition if its state is
@@ -65,16 +68,22 @@ final class StateVerifier {
         if (!isNewReader && clock.monotonicMs() - confirmedMs < VERIFY_INTERVAL_MS) {
             return;
         }
-        StoredState expected;
         synchronized (owner) {
             if (owner.records() == null) {
                 return;
             }
-            boolean isInFlight = phase != Phase.IDLE;
-            phase = isNewReader || isBlocking() ? Phase.BLOCKING : Phase.BACKGROUND;
-            if (isInFlight) {
+            if (phase != Phase.IDLE) {
+                phase = isNewReader ? Phase.OUTDATED : phase;
                 return;
             }
+            phase = isNewReader ? Phase.BLOCKING : Phase.BACKGROUND;
+        }
+        read();
+    }
+
+    private void read() {
+        StoredState expected;
+        synchronized (owner) {
             expected = stored;
         }
         loader.read(read -> onRead(expected, read));
@@ -92,11 +101,18 @@ final class StateVerifier {
             owner.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
             return;
         }
+        boolean readsAgain;
         synchronized (owner) {
-            phase = Phase.IDLE;
+            // As in Kafka, deliveries continue while the share coordinator is unavailable.
+            readsAgain = phase == Phase.OUTDATED && error == ErrorCode.NONE;
+            phase = readsAgain ? Phase.BLOCKING : Phase.IDLE;
             confirmedMs = clock.monotonicMs();
         }
-        owner.wakeNext();
+        if (readsAgain) {
+            read();
+        } else {
+            owner.wakeNext();
+        }
     }
 
     /// Whether `startOffset` is ahead of this leader's start offset.

@@ -27,6 +27,7 @@ final class FakeShareStates implements ShareStates {
     private final List<WriteShareGroupStateRequest.PartitionData> written = new ArrayList<>();
     private final Map<Long, Record> records = new TreeMap<>();
     private Consumer<WriteShareGroupStateRequest.PartitionData> onStored = _ -> {};
+    private Consumer<Runnable> readResponseDelay = Runnable::run;
     private long startOffset = -1;
     private int leaderEpoch;
     private int stateEpoch;
@@ -49,6 +50,11 @@ final class FakeShareStates implements ShareStates {
     /// Sets the observer of successful writes.
     void onStored(Consumer<WriteShareGroupStateRequest.PartitionData> observer) {
         onStored = observer;
+    }
+
+    /// Delays the responses to reads after the state has been read.
+    void delayReadResponses(Consumer<Runnable> responseDelay) {
+        readResponseDelay = responseDelay;
     }
 
     /// Returns the successful writes so far.
@@ -84,7 +90,7 @@ final class FakeShareStates implements ShareStates {
             topicResult.partitions().add(result);
             var response = new ReadShareGroupStateResponse();
             response.results().add(topicResult);
-            callback.accept(response);
+            readResponseDelay.accept(() -> callback.accept(response));
         });
     }
 

@@ -612,6 +612,25 @@ class ShareFetchServiceTest {
     }
 
     @Test
+    void newMemberSeesResetThatFollowsTheReadInFlight() {
+        complete(member("m1").fetch(fetchRequest(10, 0)));
+        append(batch("a", "b", "c"));
+        states.delayReadResponses(held::add);
+        complete(member("m2").fetch(fetchRequest(10, 0)));
+        states.initialize(1, 2);
+        ShareMember member = member("m3");
+        var first = member.fetch(fetchRequest(10, 500));
+        tasks.runDue();
+
+        states.delayReadResponses(Runnable::run);
+        releaseResponses();
+
+        assertThat(acquired(first.response())).isEmpty();
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500)))))
+                .containsExactly("2-2/1");
+    }
+
+    @Test
     void continuingSessionSeesResetOfIdlePartition() {
         append(batch("a", "b"));
         ShareMember member = member("m1");
