@@ -7,9 +7,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isByToken whether the client authenticated with a delegation token, in which case it may
 ///   not request another; ignored by `equals`
-public record Principal(String type, String name, boolean isByToken) {
+/// @param fingerprint distinguishes the principals of a custom principal builder that have the same
+///   name but other attributes, such as a tenant; otherwise empty. Ignored by `equals`
+public record Principal(String type, String name, boolean isByToken, String fingerprint) {
     /// The principal of unauthenticated clients.
     public static final Principal ANONYMOUS = new Principal("User", "ANONYMOUS");
+
+    /// Creates a principal that has no attributes from a custom principal builder.
+    public Principal(String type, String name, boolean isByToken) {
+        this(type, name, isByToken, "");
+    }
 
     /// Creates a principal that did not authenticate with a delegation token.
     public Principal(String type, String name) {

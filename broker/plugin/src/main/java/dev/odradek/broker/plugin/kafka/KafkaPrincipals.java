@@ -6,7 +6,10 @@ import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.wire.Principal;
 import java.lang.reflect.Modifier;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
@@ -118,13 +121,28 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
         if (principal == null) {
             throw new IllegalStateException("it returned null");
         }
+        byte[] serialized = builder.serialize(principal);
         return new CustomPrincipal(
                 new Principal(
                         principal.getPrincipalType(),
                         principal.getName(),
-                        principal.tokenAuthenticated()),
+                        principal.tokenAuthenticated(),
+                        fingerprint(serialized)),
                 principal,
-                builder.serialize(principal));
+                serialized);
+    }
+
+    /// A builder for a single node may serialize nothing, because nothing is forwarded.
+    private static String fingerprint(byte @Nullable [] serialized) {
+        if (serialized == null) {
+            return "";
+        }
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(serialized));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every Java platform must support SHA-256", e);
+        }
     }
 
     private CustomPrincipal call(

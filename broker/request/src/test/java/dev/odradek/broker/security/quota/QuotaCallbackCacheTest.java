@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.quota;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
@@ -31,6 +32,7 @@ import dev.odradek.wire.message.RequestHeader;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -69,6 +71,35 @@ class QuotaCallbackCacheTest {
             seen.add(built);
             var limit = new Limit(Map.of("client-id", clientId), perSecond);
             return isBroken ? null : Map.of(QuotaKind.PRODUCE, limit, QuotaKind.MUTATION, limit);
+        }
+
+        @Override
+        public boolean onImage(ImageDelta delta, ClusterImage image) {
+            return true;
+        }
+    }
+
+    /// Gives a new limit to each combination of the attributes that a callback can see.
+    private static final class PerTenant implements QuotaCallbackPlugin {
+        private final Map<List<Object>, Double> limits = new HashMap<>();
+        private double last;
+
+        double limit(Principal principal, String clientId) {
+            return limits.computeIfAbsent(
+                    List.of(
+                            principal.name(),
+                            principal.isByToken(),
+                            principal.fingerprint(),
+                            clientId),
+                    _ -> ++last);
+        }
+
+        @Override
+        public Map<QuotaKind, Limit> limits(
+                Principal principal,
+                PrincipalBuilder.@Nullable CustomPrincipal built,
+                String clientId) {
+            return Map.of(QuotaKind.PRODUCE, new Limit(Map.of(), limit(principal, clientId)));
         }
 
         @Override
@@ -125,6 +156,44 @@ class QuotaCallbackCacheTest {
         tasks.runDue();
 
         assertThat(slot.responses.getFirst().body().throttleTimeMs()).isEqualTo(sizeBytes - QUOTA);
+    }
+
+    /// Compares with a call of the callback for each request.
+    @Test
+    void cachedLimitsEqualThoseOfTheCallback() {
+        var random = new Random(1);
+        var callback = new PerTenant();
+        var cached = new QuotaCallbackCache(callback, clock, tasks.pool("tenant-quota", 2), 100);
+        for (int step = 0; step < 500; step++) {
+            switch (random.nextInt(20)) {
+                case 0 -> {
+                    callback.limits.clear();
+                    cached.onImage(new ImageDelta(ClusterImage.EMPTY), ClusterImage.EMPTY);
+                }
+                case 1 -> {
+                    // The callback changes its limits by itself, while all clients are idle.
+                    callback.limits.clear();
+                    tasks.runForMs(2_000);
+                }
+                default -> tasks.runForMs(random.nextInt(200));
+            }
+            String clientId = "client" + random.nextInt(2);
+            var principal =
+                    new Principal(
+                            "User",
+                            "user" + random.nextInt(2),
+                            random.nextBoolean(),
+                            "tenant" + random.nextInt(2));
+            broker.state().principal(principal);
+
+            var lookup = cached.of(from(clientId), quotas.usage());
+            tasks.runDue();
+
+            assertThat(List.of(lookup.resultNow(), cached.cached(principal, clientId)))
+                    .as("step %d", step)
+                    .extracting(found -> requireNonNull(found.get(QuotaKind.PRODUCE)).perSecond())
+                    .containsOnly(callback.limit(principal, clientId));
+        }
     }
 
     @Test

@@ -39,7 +39,12 @@ public final class QuotaCallbackCache implements AutoCloseable {
     /// Counts the metadata changes that may have changed any limit.
     private final AtomicLong generation = new AtomicLong();
 
-    private record Client(Principal principal, String id) {}
+    /// The arguments of the callback, including the attributes that [Principal#equals] ignores.
+    private record Client(Principal principal, boolean isByToken, String fingerprint, String id) {
+        Client(Principal principal, String id) {
+            this(principal, principal.isByToken(), principal.fingerprint(), ShortName.of(id));
+        }
+    }
 
     /// The latest call of the callback for one client.
     ///
@@ -115,13 +120,13 @@ public final class QuotaCallbackCache implements AutoCloseable {
 
     /// Returns the last known quotas of a client without calling the callback.
     Map<QuotaKind, Allowance> cached(Principal principal, String clientId) {
-        AtomicReference<Lookup> entry = entries.get(new Client(principal, ShortName.of(clientId)));
+        AtomicReference<Lookup> entry = entries.get(new Client(principal, clientId));
         return entry == null ? Map.of() : requireNonNull(entry.get()).lastKnown();
     }
 
     private AtomicReference<Lookup> entry(
             Principal principal, String clientId, QuotaUsageTracker usage) {
-        var client = new Client(principal, ShortName.of(clientId));
+        var client = new Client(principal, clientId);
         AtomicReference<Lookup> cached = entries.get(client);
         if (cached != null) {
             return cached;
