@@ -8,8 +8,10 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.metadata.ConfigRecord;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +23,8 @@ class ConfigBarrierTest {
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
     private final MetadataPublisher publisher =
             new MetadataPublisher(tasks.queue("metadata", 10), new MetadataCache(), () -> 1);
-    private final CompletableFuture<Void> workers = new CompletableFuture<>();
+    private CompletableFuture<Void> workers = new CompletableFuture<>();
+    private long offset;
     private final ConfigBarrier barrier =
             new ConfigBarrier(NODE, publisher, () -> workers, tasks.queue("timers", 10));
 
@@ -36,10 +39,40 @@ class ConfigBarrierTest {
                         .resourceType(resource.type().code())
                         .resourceName(resource.name())
                         .name("message.max.bytes")
-                        .value("100");
+                        .value(String.valueOf(100 + offset));
         publisher.onCommitted(
-                new CommittedBatch(0, 0, 1, 0, List.of(VersionedRecord.of(record, 0)), 100));
+                new CommittedBatch(
+                        offset, offset, 1, 0, List.of(VersionedRecord.of(record, 0)), 100));
+        offset++;
         tasks.runDue();
+    }
+
+    /// The model is a worker that applies the changes in order. Each response must wait for exactly
+    /// the changes before it.
+    @Test
+    void responsesWaitForExactlyTheEarlierChanges() {
+        record Response(CompletableFuture<Void> sent, CompletableFuture<Void> lastUpdate) {}
+        var random = new Random(1);
+        Queue<CompletableFuture<Void>> updates = new ArrayDeque<>();
+        List<Response> responses = new ArrayList<>();
+        workers.complete(null);
+        for (int step = 0; step < 100; step++) {
+            int drawn = random.nextInt(6);
+            if (drawn < 2) {
+                workers = new CompletableFuture<>();
+                updates.add(workers);
+                change(drawn == 0 ? ConfigResource.ALL_BROKERS : ConfigResource.broker(NODE));
+            } else if (drawn == 2) {
+                change(ConfigResource.broker(NODE + 1));
+            } else if (!updates.isEmpty()) {
+                updates.remove().complete(null);
+            }
+            responses.add(new Response(barrier.inEffect(), workers));
+
+            assertThat(responses)
+                    .as("step %d", step)
+                    .allMatch(each -> each.sent().isDone() == each.lastUpdate().isDone());
+        }
     }
 
     @Test

@@ -8,12 +8,16 @@ import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataCache;
 import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.Feature;
 import dev.odradek.raft.driver.CommittedBatch;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.metadata.ConfigRecord;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -33,22 +37,38 @@ class GroupConfigsTest {
 
     @Test
     void cachedSettingsFollowChanges() {
-        for (int offset = 0; offset < 20; offset++) {
-            var change =
-                    new ConfigRecord()
-                            .resourceType(ConfigResource.Type.GROUP.code())
-                            .resourceName(GROUPS.get(random.nextInt(GROUPS.size())))
-                            .name("share.record.lock.duration.ms")
-                            .value(random.nextInt(4) == 0 ? null : String.valueOf(20_000 + offset));
+        for (int offset = 0; offset < 100; offset++) {
             publisher.onCommitted(
                     new CommittedBatch(
-                            offset, offset, 1, 0, List.of(VersionedRecord.of(change, 0)), 100));
+                            offset, offset, 1, 0, List.of(VersionedRecord.of(change(), 0)), 100));
             tasks.runDue();
 
+            ClusterImage image = cluster.image();
+            int shareVersion = image.features().level(Feature.SHARE_VERSION);
             for (String group : GROUPS) {
-                var stored = cluster.image().configs().of(ConfigResource.group(group));
-                assertThat(configs.apply(group)).isEqualTo(ShareFetchConfig.of(broker, stored, 0));
+                var stored = image.configs().of(ConfigResource.group(group));
+                assertThat(configs.apply(group))
+                        .isEqualTo(ShareFetchConfig.of(broker, stored, shareVersion));
             }
         }
+    }
+
+    private Message change() {
+        return switch (random.nextInt(3)) {
+            case 0 -> override("share.record.lock.duration.ms", "2000" + random.nextInt(10));
+            case 1 -> override("errors.deadletterqueue.topic.name", "dlq.t");
+            default ->
+                    new FeatureLevelRecord()
+                            .name(Feature.SHARE_VERSION.featureName())
+                            .featureLevel((short) (1 + random.nextInt(2)));
+        };
+    }
+
+    private ConfigRecord override(String name, String value) {
+        return new ConfigRecord()
+                .resourceType(ConfigResource.Type.GROUP.code())
+                .resourceName(GROUPS.get(random.nextInt(GROUPS.size())))
+                .name(name)
+                .value(random.nextInt(4) == 0 ? null : value);
     }
 }

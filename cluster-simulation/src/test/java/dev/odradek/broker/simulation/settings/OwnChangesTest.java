@@ -6,11 +6,16 @@ import dev.odradek.broker.simulation.client.RawConnection;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreateTopicsRequest;
+import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
+import dev.odradek.wire.message.DeleteTopicsRequest;
 import dev.odradek.wire.message.DescribeConfigsRequest;
 import dev.odradek.wire.message.DescribeConfigsRequest.DescribeConfigsResource;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
+import dev.odradek.wire.message.MetadataRequest;
+import dev.odradek.wire.message.MetadataResponse.MetadataResponseTopic;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +28,7 @@ class OwnChangesTest extends SettingsFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void nextRequestSeesChangedSetting(int controllers) {
+    void nextRequestSeesChange(int controllers) {
         launch(setup(controllers, 4, ""));
         createTopic(TOPIC, 1, 1);
 
@@ -34,7 +39,29 @@ class OwnChangesTest extends SettingsFixture {
                 assertSeen(connection, ConfigResource.topic(TOPIC), "max.message.bytes", value);
                 assertSeen(connection, ConfigResource.broker(nodeId), "message.max.bytes", value);
             }
+            assertCreationAndDeletionSeen(connection, "created-on-" + nodeId);
         }
+    }
+
+    private void assertCreationAndDeletionSeen(RawConnection connection, String name) {
+        var topic = new CreatableTopic().name(name).numPartitions(1).replicationFactor((short) 1);
+        call(connection, Apis.CREATE_TOPICS, 7, new CreateTopicsRequest().topics(List.of(topic)));
+        assertThat(topics(connection)).containsExactlyInAnyOrder(TOPIC, name);
+
+        call(
+                connection,
+                Apis.DELETE_TOPICS,
+                5,
+                new DeleteTopicsRequest().topicNames(List.of(name)));
+        assertThat(topics(connection)).containsExactly(TOPIC);
+    }
+
+    private List<@Nullable String> topics(RawConnection connection) {
+        return call(connection, Apis.METADATA, 12, new MetadataRequest().topics(null))
+                .topics()
+                .stream()
+                .<@Nullable String>map(MetadataResponseTopic::name)
+                .toList();
     }
 
     private void assertSeen(

@@ -19,7 +19,9 @@ import dev.odradek.metadata.TokenSecret;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.sim.SimClock;
 import dev.odradek.wire.Principal;
+import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.metadata.DelegationTokenRecord;
+import dev.odradek.wire.metadata.RemoveDelegationTokenRecord;
 import java.util.Map;
 import java.util.Random;
 import javax.security.auth.callback.Callback;
@@ -60,14 +62,13 @@ class DelegationTokenCredentialsTest {
         return delta.apply(Provenance.NONE);
     }
 
+    private DelegationTokenCredentials credentials(ScramMechanism mechanism) {
+        return new DelegationTokenCredentials(mechanism, SECRET, () -> image, clock);
+    }
+
     private ScramServer server(ScramMechanism mechanism) {
         return new ScramServer(
-                mechanism,
-                _ -> null,
-                new DelegationTokenCredentials(mechanism, SECRET, () -> image, clock),
-                "cluster",
-                new Random(1),
-                true);
+                mechanism, _ -> null, credentials(mechanism), "cluster", new Random(1), true);
     }
 
     private static Outcome authenticate(
@@ -146,6 +147,37 @@ class DelegationTokenCredentialsTest {
         assertThat(authenticate(server, mechanism, HMAC, "true")).isInstanceOf(Accepted.class);
         image = ClusterImage.EMPTY;
         assertThat(authenticate(server, mechanism, HMAC, "true")).isInstanceOf(Rejected.class);
+    }
+
+    @Test
+    void cachedCredentialsEqualComputedOnes() {
+        var random = new Random(1);
+        DelegationTokenCredentials cached = credentials(ScramMechanism.SHA_256);
+        for (int step = 0; step < 40; step++) {
+            String id = "token" + random.nextInt(2);
+            var delta = new ImageDelta(image);
+            delta.replay(VersionedRecord.of(change(id, random), 0));
+            image = delta.apply(Provenance.NONE);
+            clock.skewWallMs(random.nextInt(1_500));
+            byte[] salt = ScramMessage.bytes(id);
+
+            assertThat(cached.account(id, salt))
+                    .as("step %d", step)
+                    .usingRecursiveComparison()
+                    .isEqualTo(credentials(ScramMechanism.SHA_256).account(id, salt));
+        }
+    }
+
+    /// Creates, renews or deletes a token.
+    private Message change(String id, Random random) {
+        return image.tokens().containsKey(id) && random.nextInt(3) == 0
+                ? new RemoveDelegationTokenRecord().tokenId(id)
+                : new DelegationTokenRecord()
+                        .tokenId(id)
+                        .owner("User:owner" + random.nextInt(2))
+                        .requester("User:ben")
+                        .maxTimestamp(EXPIRY_MS + 1_000)
+                        .expirationTimestamp(EXPIRY_MS + random.nextInt(-500, 500));
     }
 
     @ParameterizedTest
