@@ -3,6 +3,7 @@ package dev.odradek.broker.request.config;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.DelegatingHandler;
 import dev.odradek.broker.dispatch.DelegatingResponder;
+import dev.odradek.broker.dispatch.LargeResponses;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
@@ -28,23 +29,30 @@ record ConfigBarrierHandler<Q extends Message, R extends Message>(
                 context,
                 request,
                 new DelegatingResponder<>(responder) {
+                    /// A large response waits before it is built. Otherwise it would keep its turn,
+                    /// and delay the large responses of all other clients.
+                    @Override
+                    public void build(long entries, Runnable work) {
+                        if (entries <= LargeResponses.ENTRIES_ON_LOOP_MAX) {
+                            responder.build(entries, work);
+                        } else {
+                            onceInEffect(() -> responder.build(entries, work));
+                        }
+                    }
+
                     @Override
                     public void send(R response) {
-                        sendOnceInEffect(response, responder);
+                        onceInEffect(() -> responder.send(response));
                     }
                 });
     }
 
-    private void sendOnceInEffect(R response, Responder<R> responder) {
+    private void onceInEffect(Runnable step) {
         CompletableFuture<Void> inEffect = barrier.get();
         if (inEffect.isDone()) {
-            responder.send(response);
+            step.run();
         } else {
-            var _ =
-                    inEffect.thenRun(() ->
-                            bugs.run(
-                                    "sending the response to " + api().key(),
-                                    () -> responder.send(response)));
+            var _ = inEffect.thenRun(() -> bugs.run("responding to " + api().key(), step));
         }
     }
 }
