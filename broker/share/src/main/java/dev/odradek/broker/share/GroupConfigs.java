@@ -41,7 +41,7 @@ final class GroupConfigs implements Function<String, ShareFetchConfig> {
         Cache cache = last;
         if (cache == null
                 || cache.broker() != broker
-                || cache.image() != image
+                || cache.image().byResource() != image.byResource()
                 || cache.shareVersion() != shareVersion) {
             cache = new Cache(broker, image, shareVersion, new BoundedCache<>(GROUPS_MAX));
             last = cache;
