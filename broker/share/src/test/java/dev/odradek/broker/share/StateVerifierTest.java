@@ -95,7 +95,7 @@ class StateVerifierTest {
             }
             for (int i = 0; i < MEMBERS; i++) {
                 partition.append(TestLogs.batch("a", "b"), AppendOrigin.CLIENT, true);
-                if (random.nextInt(4) == 0) {
+                if (random.nextInt(3) == 0) {
                     reset();
                 }
                 consume(member("m" + i));
@@ -110,9 +110,9 @@ class StateVerifierTest {
 
         /// A group that is deleted and created again may have the same state epoch as before.
         private void reset() {
-            stateEpoch = random.nextBoolean() ? stateEpoch + 1 : 0;
+            stateEpoch += random.nextInt(2);
             long end = partition.log().highWatermark();
-            states.initialize(stateEpoch, Math.max(-1, end - random.nextInt(12)));
+            states.initialize(stateEpoch, Math.max(-1, end - random.nextInt(8)));
         }
 
         /// Fetches once, acknowledges some of the records, and disconnects.
