@@ -1,4 +1,4 @@
-/// Safe logging and matching of untrusted text, and the names and levels of loggers.
+/// Safe logging and matching of untrusted text, digests, and the names and levels of loggers.
 ///
 /// [dev.odradek.base.text.BoundedRegexMatcher] and [dev.odradek.base.text.MeteredText] are not
 /// thread-safe; the other types are.

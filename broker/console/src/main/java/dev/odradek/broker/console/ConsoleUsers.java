@@ -1,5 +1,6 @@
 package dev.odradek.broker.console;
 
+import dev.odradek.base.text.Sha256;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.access.Access;
 import dev.odradek.broker.access.HttpAuthenticator;
@@ -9,9 +10,6 @@ import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.net.http.HttpPages;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -115,16 +113,9 @@ final class ConsoleUsers {
     }
 
     private String bearerKey(HttpPages.Request request, String token) {
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(token.getBytes(StandardCharsets.UTF_8));
-            return authenticator.proxies().clientAddress(request)
-                    + " "
-                    + HexFormat.of().formatHex(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("The JDK does not provide SHA-256", e);
-        }
+        return authenticator.proxies().clientAddress(request)
+                + " "
+                + Sha256.hex(token.getBytes(StandardCharsets.UTF_8));
     }
 
     private @Nullable ConsoleUser find(

@@ -2,15 +2,13 @@ package dev.odradek.broker.logging;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.odradek.base.text.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -108,14 +106,7 @@ record LogConfiguration(String location) {
                         .filter(line -> !line.isBlank() && !line.stripLeading().startsWith("#"))
                         .map(String::stripTrailing)
                         .collect(joining("\n"));
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(significant.getBytes(StandardCharsets.ISO_8859_1));
-            return HexFormat.of().formatHex(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("Every JVM supports SHA-256", e);
-        }
+        return Sha256.hex(significant.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /// Returns the location as a path, or null if it is not a valid one.

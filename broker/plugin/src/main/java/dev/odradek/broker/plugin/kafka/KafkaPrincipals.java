@@ -1,15 +1,13 @@
 package dev.odradek.broker.plugin.kafka;
 
+import dev.odradek.base.text.Sha256;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.wire.Principal;
 import java.lang.reflect.Modifier;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
@@ -134,15 +132,7 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
 
     /// A builder for a single node may serialize nothing, because nothing is forwarded.
     private static String fingerprint(byte @Nullable [] serialized) {
-        if (serialized == null) {
-            return "";
-        }
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(serialized));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform must support SHA-256", e);
-        }
+        return serialized == null ? "" : Sha256.hex(serialized);
     }
 
     private CustomPrincipal call(

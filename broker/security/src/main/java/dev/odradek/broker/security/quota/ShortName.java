@@ -1,9 +1,7 @@
 package dev.odradek.broker.security.quota;
 
+import dev.odradek.base.text.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 
 /// Bounds the length of cached names. Clients choose their own client IDs, which may be up to 32
 /// KiB, so a long name is replaced by its hash to limit memory use.
@@ -16,13 +14,6 @@ final class ShortName {
         if (name.length() <= MAX_LENGTH) {
             return name;
         }
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(name.getBytes(StandardCharsets.UTF_8));
-            return "sha256:" + HexFormat.of().formatHex(hash);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform must support SHA-256", e);
-        }
+        return "sha256:" + Sha256.hex(name.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,9 +1,9 @@
 package dev.odradek.broker.mirror.compare;
 
+import dev.odradek.base.text.Sha256;
 import dev.odradek.wire.record.RecordCursor;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
@@ -13,7 +13,7 @@ import java.util.function.IntPredicate;
 ///
 /// Add keys first, then [#seal] the set, and then look them up.
 final class KeyHashes {
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private final long lowest;
     private final int sizeMax;
     private long highest = Long.MAX_VALUE;
@@ -101,13 +101,5 @@ final class KeyHashes {
     private long hash(RecordCursor record) {
         digest.update(record.buffer().nioBuffer(record.keyAt(), record.keySizeBytes()));
         return ByteBuffer.wrap(digest.digest()).getLong();
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform has SHA-256", e);
-        }
     }
 }
