@@ -3,6 +3,7 @@ package dev.odradek.broker.coordinator;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.peer.ChannelNames;
+import dev.odradek.broker.peer.Outbox;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerOutcome;
@@ -20,22 +21,23 @@ import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTran
 import dev.odradek.wire.message.AddPartitionsToTxnResponse;
 import dev.odradek.wire.message.AddPartitionsToTxnResponse.AddPartitionsToTxnResult;
 import dev.odradek.wire.message.Apis;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends requests to transaction coordinators to verify that partitions are in a transaction, or to
-/// add them. A node serves the requests of a connection one at a time, so each has one request in
-/// flight, and the transactions that arrive meanwhile share the next.
+/// add them. The transactions for another node are batched in an [Outbox].
 ///
 /// Source: Kafka 4.3.1 AddPartitionsToTxnManager; KIP-890.
 @OwnedBy("any thread")
@@ -95,7 +97,7 @@ public final class AddPartitionsToTxnSender {
             pending.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         } else if (coordinator.id() == brokerId) {
             local.addPartitions(
-                    request(List.of(pending)), response -> complete(List.of(pending), response));
+                    request(List.of(pending)), response -> onResponse(List.of(pending), response));
         } else {
             coordinator
                     .endpoint(listener)
@@ -125,7 +127,8 @@ public final class AddPartitionsToTxnSender {
         return request;
     }
 
-    private static void complete(List<PendingRequest> batch, AddPartitionsToTxnResponse response) {
+    private static void onResponse(
+            List<PendingRequest> batch, AddPartitionsToTxnResponse response) {
         ErrorCode topLevelError = ErrorCode.of(response.errorCode());
         var results = new HashMap<String, AddPartitionsToTxnResult>();
         response.resultsByTransaction()
@@ -143,18 +146,15 @@ public final class AddPartitionsToTxnSender {
     }
 
     /// A coordinator on another node.
-    @OwnedBy("the channel's event loop")
-    private final class Remote {
+    private final class Remote extends Outbox<PendingRequest> {
         private final PeerChannel channel;
-        private List<PendingRequest> queued = new ArrayList<>();
-        // Whether a request is in flight or about to be sent.
-        private boolean isBusy;
 
         Remote(PeerAddress address) {
             channel = channels.channel(ChannelNames.TRANSACTIONS, address);
         }
 
-        /// May be called on any thread.
+        /// Goes through the channel's event loop, so that the requests of one iteration share a
+        /// batch, and a full loop rejects more.
         void submit(PendingRequest pending) {
             if (!channel.loop().offer(() -> enqueue(pending))) {
                 pending.fail(ErrorCode.NETWORK_EXCEPTION);
@@ -162,34 +162,20 @@ public final class AddPartitionsToTxnSender {
         }
 
         private void enqueue(PendingRequest pending) {
-            queued.add(pending);
-            if (!isBusy) {
-                isBusy = true;
-                if (!channel.loop().offer(this::sendQueued)) {
-                    sendQueued();
-                }
+            if (add(pending) && !channel.loop().offer(this::sendNext)) {
+                sendNext();
             }
         }
 
-        /// Removes the first request of each transactional ID, which a batch can contain only once.
-        private List<PendingRequest> take() {
-            var taken = new LinkedHashMap<String, PendingRequest>();
-            var later = new ArrayList<PendingRequest>();
-            for (PendingRequest pending : queued) {
-                if (taken.putIfAbsent(pending.transaction().transactionalId(), pending) != null) {
-                    later.add(pending);
-                }
-            }
-            queued = later;
-            return List.copyOf(taken.values());
+        /// A request can contain each transactional ID only once.
+        @Override
+        protected Predicate<PendingRequest> newBatch(PendingRequest first) {
+            var ids = new HashSet<String>();
+            return pending -> ids.add(pending.transaction().transactionalId());
         }
 
-        private void sendQueued() {
-            List<PendingRequest> sent = take();
-            isBusy = !sent.isEmpty();
-            if (!isBusy) {
-                return;
-            }
+        @Override
+        protected void send(List<PendingRequest> sent) {
             AddPartitionsToTxnRequest request = request(sent);
             boolean onlyVerifies =
                     request.transactions().stream()
@@ -198,19 +184,14 @@ public final class AddPartitionsToTxnSender {
                     Apis.ADD_PARTITIONS_TO_TXN,
                     PeerChannel.RequestBuilder.of(request, onlyVerifies),
                     timeoutMs,
-                    outcome -> onOutcome(sent, outcome));
+                    outcome -> complete(() -> onOutcome(sent, outcome)));
         }
 
         private void onOutcome(
                 List<PendingRequest> sent, PeerOutcome<AddPartitionsToTxnResponse> outcome) {
-            if (outcome instanceof PeerOutcome.Failed) {
-                // These would wait for another timeout, even after their coordinator has moved.
-                take().forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
-            }
-            sendQueued();
             switch (outcome) {
                 case PeerOutcome.Responded<AddPartitionsToTxnResponse> responded ->
-                        complete(sent, responded.response());
+                        onResponse(sent, responded.response());
                 // The coordinator does not support AddPartitionsToTxn from brokers, so skip
                 // verification.
                 case PeerOutcome.Unsupported<AddPartitionsToTxnResponse> _ ->
@@ -220,7 +201,10 @@ public final class AddPartitionsToTxnSender {
                             "AddPartitionsToTxn request for {} transactions failed: {}",
                             sent.size(),
                             failed.reason());
-                    sent.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
+                    // The queued ones would wait for another timeout, even after their coordinator
+                    // has moved. Their producers retry.
+                    Stream.concat(sent.stream(), takeAll().stream())
+                            .forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
                 }
             }
         }

@@ -8,6 +8,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.peer.Outbox;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.groups.transaction.TransactionMarkers;
 import dev.odradek.metadata.ClusterImage;
@@ -93,9 +94,10 @@ public final class MarkerSender {
             if (leader == brokerId) {
                 sendLocally(new PendingMarkers(markers, partitions, onResults));
             } else {
-                destinations
-                        .computeIfAbsent(leader, Destination::new)
-                        .send(new PendingMarkers(markers, partitions, onResults));
+                Destination destination = destinations.computeIfAbsent(leader, Destination::new);
+                if (destination.add(new PendingMarkers(markers, partitions, onResults))) {
+                    destination.sendNext();
+                }
             }
         });
     }
@@ -196,54 +198,29 @@ public final class MarkerSender {
         }
     }
 
-    /// The queue of markers for another broker. That broker serves the requests of a connection one
-    /// at a time, so one is in flight, and the markers that arrive meanwhile share the next.
-    @OwnedBy("its monitor, which is not held while sending or running callbacks")
-    private final class Destination {
+    /// The markers for another broker.
+    private final class Destination extends Outbox<PendingMarkers> {
         private final int id;
-        private List<PendingMarkers> queued = new ArrayList<>();
-        private boolean isInFlight;
 
         private Destination(int id) {
             this.id = id;
         }
 
-        void send(PendingMarkers pending) {
-            synchronized (this) {
-                queued.add(pending);
-            }
-            sendQueued();
-        }
-
-        private void sendQueued() {
-            List<PendingMarkers> all;
-            synchronized (this) {
-                if (isInFlight || queued.isEmpty()) {
-                    return;
-                }
-                isInFlight = true;
-                all = queued;
-                queued = new ArrayList<>();
-            }
+        @Override
+        protected void send(List<PendingMarkers> sent) {
             client.send(
                     id,
                     Apis.WRITE_TXN_MARKERS,
-                    request(all),
-                    response -> onDone(() -> onResponse(all, response)),
-                    e -> onDone(() -> onFailure(all, e.reason())));
+                    request(sent),
+                    response -> complete(() -> onResponse(sent, response)),
+                    e -> complete(() -> onFailure(sent, e.reason())));
         }
 
-        private void onFailure(List<PendingMarkers> all, String reason) {
+        /// The queued markers are still sent. Otherwise the retries of a marker whose partition is
+        /// stalled could overtake them each time.
+        private void onFailure(List<PendingMarkers> sent, String reason) {
             log.debug("Failed to send transaction markers to broker {}, retrying: {}", id, reason);
-            all.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
-        }
-
-        private void onDone(Runnable report) {
-            synchronized (this) {
-                isInFlight = false;
-            }
-            report.run();
-            sendQueued();
+            sent.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.odradek.base.text.LogText;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.Endpoint;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.LookupResult;
 import dev.odradek.broker.peer.ChannelNames;
+import dev.odradek.broker.peer.Outbox;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.groups.sharestate.SharePartitionKey;
 import dev.odradek.groups.sharestate.ShareStateApi;
@@ -16,14 +17,13 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,14 +48,10 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
     private static final long INITIAL_BACKOFF_MS = 20;
     private static final long MAX_BACKOFF_MS = 1_000;
 
-    /// The maximum number of in-flight requests per broker. At the limit, partitions accumulate for
-    /// the next request.
-    private static final int MAX_IN_FLIGHT = 2;
-
     private final ShareStateApi<Q, R, P, A> api;
     private final ShareStateRoutes routes;
     private final RateLimitedLog timeoutLog;
-    private final Map<Endpoint, Outbox> outboxes = new ConcurrentHashMap<>();
+    private final Map<Endpoint, Remote> remotes = new ConcurrentHashMap<>();
 
     ShareStateClient(ShareStateApi<Q, R, P, A> api, ShareStateRoutes routes) {
         this.api = api;
@@ -88,7 +84,7 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
     }
 
     void send(List<PendingRequest> pendingRequests) {
-        var remote = new LinkedHashSet<Outbox>();
+        var idle = new ArrayList<Remote>();
         for (PendingRequest pendingRequest : pendingRequests) {
             int partition = routes.local().runtime().partitionFor(pendingRequest.key.toString());
             LookupResult located =
@@ -97,9 +93,10 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
                 case LookupResult.Found(var endpoint) when endpoint.nodeId() == routes.brokerId() ->
                         pendingRequest.sendLocally();
                 case LookupResult.Found(var endpoint) -> {
-                    Outbox outbox = outboxes.computeIfAbsent(endpoint, Outbox::new);
-                    outbox.add(pendingRequest);
-                    remote.add(outbox);
+                    Remote remote = remotes.computeIfAbsent(endpoint, Remote::new);
+                    if (remote.add(pendingRequest)) {
+                        idle.add(remote);
+                    }
                 }
                 case LookupResult.NoTopic _ -> {
                     routes.directory().createTopic(CoordinatorType.SHARE);
@@ -109,7 +106,7 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
                         pendingRequest.failed(ErrorCode.COORDINATOR_NOT_AVAILABLE);
             }
         }
-        remote.forEach(Outbox::send);
+        idle.forEach(Remote::sendNext);
     }
 
     /// The request for one share partition, until it has a result.
@@ -172,71 +169,38 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
         }
     }
 
-    /// The queue of requests for another broker.
-    @OwnedBy("its monitor, which is not held while sending or running callbacks")
-    private final class Outbox {
+    /// A coordinator on another broker.
+    private final class Remote extends Outbox<PendingRequest> {
         private final Endpoint broker;
-        private final List<PendingRequest> queued = new ArrayList<>();
-        private int inFlight;
 
-        Outbox(Endpoint broker) {
+        Remote(Endpoint broker) {
             this.broker = broker;
         }
 
-        synchronized void add(PendingRequest pendingRequest) {
-            queued.add(pendingRequest);
+        /// A request is for one group, and its response has only one result per partition.
+        @Override
+        protected Predicate<PendingRequest> newBatch(PendingRequest first) {
+            var keys = new HashSet<SharePartitionKey>();
+            return each -> each.key.groupId().equals(first.key.groupId()) && keys.add(each.key);
         }
 
-        void send() {
-            for (List<PendingRequest> batch = take(); !batch.isEmpty(); batch = take()) {
-                List<PendingRequest> sent = batch;
-                Q request =
-                        api.request(
-                                sent.getFirst().key.groupId(),
-                                sent.stream().map(pendingRequest -> pendingRequest.part).toList());
-                routes.channels()
-                        .channel(
-                                ChannelNames.SHARE_STATE,
-                                new PeerAddress(broker.host(), broker.port()))
-                        .send(
-                                api.api(),
-                                _ -> request,
-                                routes.timeoutMs(),
-                                outcome -> onOutcome(sent, outcome));
-            }
-        }
-
-        /// Removes and returns the queued partitions of the group that has waited longest. Returns
-        /// an empty list if nothing can be sent now.
-        private synchronized List<PendingRequest> take() {
-            if (inFlight == MAX_IN_FLIGHT || queued.isEmpty()) {
-                return List.of();
-            }
-            inFlight++;
-            String groupId = queued.getFirst().key.groupId();
-            var taken = new LinkedHashMap<SharePartitionKey, PendingRequest>();
-            for (Iterator<PendingRequest> each = queued.iterator(); each.hasNext(); ) {
-                PendingRequest pendingRequest = each.next();
-                // Take each partition at most once, because a response has only one result per
-                // partition.
-                if (pendingRequest.key.groupId().equals(groupId)
-                        && taken.putIfAbsent(pendingRequest.key, pendingRequest) == null) {
-                    each.remove();
-                }
-            }
-            return List.copyOf(taken.values());
-        }
-
-        private synchronized List<PendingRequest> takeAll() {
-            List<PendingRequest> all = List.copyOf(queued);
-            queued.clear();
-            return all;
+        @Override
+        protected void send(List<PendingRequest> sent) {
+            Q request =
+                    api.request(
+                            sent.getFirst().key.groupId(),
+                            sent.stream().map(pendingRequest -> pendingRequest.part).toList());
+            routes.channels()
+                    .channel(
+                            ChannelNames.SHARE_STATE, new PeerAddress(broker.host(), broker.port()))
+                    .send(
+                            api.api(),
+                            _ -> request,
+                            routes.timeoutMs(),
+                            outcome -> complete(() -> onOutcome(sent, outcome)));
         }
 
         private void onOutcome(List<PendingRequest> sent, PeerOutcome<R> outcome) {
-            synchronized (this) {
-                inFlight--;
-            }
             switch (outcome) {
                 case PeerOutcome.Responded<R>(var response, _) -> onResponse(sent, response);
                 case PeerOutcome.Unsupported<R> _ -> {
@@ -261,7 +225,6 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
                             .forEach(each -> each.failed(ErrorCode.NETWORK_EXCEPTION));
                 }
             }
-            send();
         }
 
         private void onResponse(List<PendingRequest> sent, R response) {

@@ -225,11 +225,13 @@ class AddPartitionsToTxnSenderTest {
         var a = submit("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
         var queued = submit("b", TransactionSupport.SUPPORTS_ABORTABLE);
+        var repeated = submit("b", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
         peers.last().disconnect(PeerEvents.DisconnectCause.REFUSED);
         tasks.runDue();
 
         assertThat(a).containsExactly(Map.of(ORDERS, ErrorCode.NETWORK_EXCEPTION));
         assertThat(queued).isEqualTo(a);
+        assertThat(repeated).isEqualTo(a);
     }
 }

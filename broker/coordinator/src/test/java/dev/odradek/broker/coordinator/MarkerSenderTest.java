@@ -190,6 +190,20 @@ class MarkerSenderTest {
     }
 
     @Test
+    void sendsQueuedMarkersAfterAStalledOneTimesOut() {
+        var stalled = write(8, partition(1));
+        var queued = write(9, partition(1));
+        connect();
+
+        tasks.runForMs(TIMEOUT_MS);
+        connect();
+        respond(ErrorCode.NONE);
+
+        assertThat(stalled).containsEntry(partition(1), ErrorCode.NETWORK_EXCEPTION);
+        assertThat(queued).containsEntry(partition(1), ErrorCode.NONE);
+    }
+
+    @Test
     void doesNotSendQueuedMarkersToFencedBroker() {
         var results = new ArrayList<Map<TopicPartition, ErrorCode>>();
         for (int producerId = 0; producerId < 6; producerId++) {

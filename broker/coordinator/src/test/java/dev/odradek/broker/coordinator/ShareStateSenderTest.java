@@ -147,21 +147,21 @@ class ShareStateSenderTest {
     }
 
     @Test
-    void separatesGroupsAndLimitsInFlightRequestsToTwo() {
+    void groupsTakeTurnsWithOneRequestInFlight() {
         read("a", 0);
+        read("a", 1);
         read("b", 0);
-        read("c", 0);
-        read("c", 1);
+        read("a", 2);
         tasks.runDue();
         peers.last().negotiateVersions(1, Apis.READ_SHARE_GROUP_STATE);
-        FakePeers.Received first = next();
-        FakePeers.Received second = next();
 
-        assertThat(first.read(Apis.READ_SHARE_GROUP_STATE).groupId()).isEqualTo("a");
-        assertThat(second.read(Apis.READ_SHARE_GROUP_STATE).groupId()).isEqualTo("b");
-        assertThat(peers.last().pendingRequests()).isZero();
-        peers.last().respond(first, state(0, 0));
-        assertThat(partitions(next().read(Apis.READ_SHARE_GROUP_STATE))).containsExactly(0, 1);
+        for (String expected : List.of("a[0]", "a[1, 2]", "b[0]")) {
+            FakePeers.Received received = next();
+            ReadShareGroupStateRequest request = received.read(Apis.READ_SHARE_GROUP_STATE);
+            assertThat(request.groupId() + partitions(request)).isEqualTo(expected);
+            assertThat(peers.last().pendingRequests()).isZero();
+            peers.last().respond(received, state(0, 0, 1, 2));
+        }
     }
 
     @Test
