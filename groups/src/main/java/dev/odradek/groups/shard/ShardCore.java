@@ -80,6 +80,10 @@ public final class ShardCore<S extends CoordinatorShard> {
     /// The size of the overdue records at which the shard [is backlogged][#isBacklogged].
     private static final long OVERDUE_BYTES_MAX = 1024 * 1024;
 
+    /// The estimated heap that an overdue record keeps, for each of its bytes: the undo entry and
+    /// the overwritten value.
+    private static final long HEAP_PER_OVERDUE_BYTE = 4;
+
     /// The size that an append counts as, in addition to its records.
     private static final long APPEND_BYTES = 64;
 
@@ -353,13 +357,13 @@ public final class ShardCore<S extends CoordinatorShard> {
         }
     }
 
-    /// See [CoordinatorShard#heapBytes].
+    /// Returns [CoordinatorShard#heapBytes], and the heap that overdue records keep.
     public long heapBytes() {
-        return shard.heapBytes();
+        return shard.heapBytes() + overdueBytes * HEAP_PER_OVERDUE_BYTE;
     }
 
     /// Returns whether so many records have missed their commit timeout that the caller must fail
-    /// further appends. That bounds the memory of the values that they have overwritten.
+    /// further appends if memory is scarce. The values that they have overwritten are kept.
     public boolean isBacklogged() {
         return overdueBytes >= OVERDUE_BYTES_MAX;
     }

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /// Nothing can be dropped, because a group that lost its offsets would skip or repeat records. So
 /// only requests that create a group or a transactional ID are rejected at the limit. Existing ones
 /// may still grow, and a shard always loads. The default limit leaves room for that, and for the
-/// shards of a failed node.
+/// shards of a failed node. From half of the limit on, a shard also rejects writes while many of
+/// its records cannot be committed.
 ///
 /// Thread-safe.
 public final class CoordinatorBudget {

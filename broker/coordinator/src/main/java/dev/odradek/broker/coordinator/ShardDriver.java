@@ -566,7 +566,8 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     private CoordinatorLog.AppendResult append(
             ByteBuf batch, VerificationGuard guard, int transactionVersion) {
-        if (shard.isBacklogged()) {
+        // While there is room, a write is appended as in Kafka, because the stall may end in time.
+        if (shard.isBacklogged() && budget.isHalfUsed()) {
             return new CoordinatorLog.AppendResult.Rejected(ErrorCode.NOT_ENOUGH_REPLICAS);
         }
         long startNanos = clock.nanoTime();

@@ -28,6 +28,7 @@ final class ScriptedRuntime {
     final SimClock clock = new SimClock();
     final SimTasks tasks = new SimTasks(clock, new Random(1));
     final MemoryLog log = new MemoryLog(0, 0);
+    final CoordinatorBudget budget = new CoordinatorBudget(clock);
     final CoordinatorRuntime<Shard> runtime;
 
     /// Every shard that has been created, in order.
@@ -96,7 +97,7 @@ final class ScriptedRuntime {
                         },
                         GroupRecordCodec.INSTANCE,
                         new ShardSettings(Codec.NONE, 1_000, 5_000));
-        runtime = new CoordinatorRuntime<>(definition, clock, tasks, new CoordinatorBudget(clock));
+        runtime = new CoordinatorRuntime<>(definition, clock, tasks, budget);
         runtime.onElection(log);
         tasks.runDue();
     }

@@ -6,10 +6,14 @@ import static dev.odradek.wire.ErrorCode.NONE;
 import static dev.odradek.wire.ErrorCode.UNKNOWN_SERVER_ERROR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.file.QuickStart;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.EndTxnMarker;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -45,19 +49,38 @@ class ShardAppendTest {
     }
 
     @Test
-    void rejectsWritesWhileManyRecordsAreOverdue() {
-        log.commits(false);
-        for (int i = 0; i < 40; i++) {
-            coordinator.write("g".repeat(30_000));
-        }
-        assertThat(log.logEndOffset()).isEqualTo(40);
-        tasks.runForMs(5_000);
+    void writeSucceedsIfAStallEndsInTime() {
+        stallWithOverdueRecords(16 * 1024 * 1024);
+
+        var outcome = coordinator.write("a");
+        log.commits(true);
+        tasks.runDue();
+
+        assertThat(outcome).containsExactly(ErrorCode.NONE);
+    }
+
+    @Test
+    void rejectsWritesWhileOverdueRecordsFillTheMemory() {
+        stallWithOverdueRecords(8 * 1024 * 1024);
 
         assertThat(coordinator.write("a")).containsExactly(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertThat(log.logEndOffset()).isEqualTo(40);
 
         log.commits(true);
         assertThat(coordinator.write("b")).containsExactly(ErrorCode.NONE);
+        assertThat(coordinator.budget.isHalfUsed()).isFalse();
+    }
+
+    private void stallWithOverdueRecords(long limitBytes) {
+        String limit = OwnSettings.COORDINATOR_STATE_MAX_BYTES.name() + "=" + limitBytes;
+        coordinator.budget.configure(
+                BrokerConfig.of(QuickStart.properties(Path.of("/data"), List.of(limit))));
+        log.commits(false);
+        for (int i = 0; i < 40; i++) {
+            coordinator.write("g".repeat(30_000));
+        }
+        assertThat(log.logEndOffset()).isEqualTo(40);
+        tasks.runForMs(5_000);
     }
 
     @Test
