@@ -63,6 +63,12 @@ public record BrokerClient(
         return of(node, (_, address) -> node.peers().channel(channelName, address), timeoutMs);
     }
 
+    /// Like [#of(NodeContext, String, int)], for unrelated requests that may wait. Each has a
+    /// connection to itself, unless many are in flight, so they may run in any order.
+    public static BrokerClient pooled(NodeContext node, String channelName, int timeoutMs) {
+        return of(node, (_, address) -> node.peers().lease(channelName, address), timeoutMs);
+    }
+
     /// Returns a client of the inter-broker listener.
     public static BrokerClient of(NodeContext node, Channels channels, int timeoutMs) {
         return new BrokerClient(node::image, node.interBrokerListener(), channels, timeoutMs);

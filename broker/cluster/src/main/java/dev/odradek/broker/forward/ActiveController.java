@@ -32,6 +32,7 @@ public final class ActiveController implements ControllerChannel {
     private final Clock clock;
     private final int sessionTimeoutMs;
     private final LongConsumer onCommitted;
+    private final CallQueue calls;
 
     /// @param local the controller in this process; never called on a node without one
     /// @param queue the task queue to which the state of requests in flight is confined
@@ -53,6 +54,7 @@ public final class ActiveController implements ControllerChannel {
         this.clock = clock;
         this.sessionTimeoutMs = sessionTimeoutMs;
         this.onCommitted = onCommitted;
+        this.calls = new CallQueue(queue);
     }
 
     @Override
@@ -74,16 +76,23 @@ public final class ActiveController implements ControllerChannel {
     private <Q extends Message, R extends Message> void begin(
             ControllerRequest<Q, R> request, Consumer<R> onResponse) {
         ChannelPurpose purpose = ChannelPurpose.of(request.api().key(), sessionTimeoutMs);
-        new ControllerCall<>(
-                        leader,
-                        local,
-                        channels,
-                        queue,
-                        clock,
-                        purpose,
-                        request,
-                        onCommitted,
-                        onResponse)
-                .begin();
+        if (purpose.isPooled() && !leader.isLocal()) {
+            calls.submit(
+                    call(
+                            purpose,
+                            request,
+                            response -> {
+                                calls.onCompleted();
+                                onResponse.accept(response);
+                            }));
+        } else {
+            call(purpose, request, onResponse).begin();
+        }
+    }
+
+    private <Q extends Message, R extends Message> ControllerCall<Q, R> call(
+            ChannelPurpose purpose, ControllerRequest<Q, R> request, Consumer<R> onResponse) {
+        return new ControllerCall<>(
+                leader, local, channels, queue, clock, purpose, request, onCommitted, onResponse);
     }
 }

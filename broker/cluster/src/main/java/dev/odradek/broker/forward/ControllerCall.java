@@ -110,7 +110,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
         }
         int number = ++attempts;
         request.sendTo(
-                channels.channel(purpose.name(), address),
+                purpose.channel(channels, address),
                 (int) Math.min(leftMs, ATTEMPT_TIMEOUT_MS_MAX),
                 outcome -> onQueue(() -> onOutcome(number, outcome)));
         scheduleLeaderCheck(number, address);

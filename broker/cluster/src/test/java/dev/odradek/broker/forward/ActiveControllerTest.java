@@ -20,6 +20,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.Principal;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.AssignReplicasToDirsRequest;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;
 import dev.odradek.wire.message.EnvelopeResponse;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Runs broker 1 in virtual time. The test acts as nodes 2 and 3 and chooses the quorum leader.
@@ -242,12 +244,13 @@ class ActiveControllerTest {
     @Test
     void hidesInterNodeErrorsFromClient() {
         lead(2);
-        for (int i = 0; i < 3; i++) {
-            unregister(ListenerRole.BROKER);
-        }
+        unregister(ListenerRole.BROKER);
         agree();
+
         respond(new EnvelopeResponse().errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()));
+        unregister(ListenerRole.BROKER);
         respond(new EnvelopeResponse().responseData(new byte[] {0, 0, 0, 78, 0}));
+        unregister(ListenerRole.BROKER);
         respond(new EnvelopeResponse().errorCode(ErrorCode.UNSUPPORTED_VERSION.code()));
 
         assertThat(responses)
@@ -256,6 +259,49 @@ class ActiveControllerTest {
                         ErrorCode.UNKNOWN_SERVER_ERROR,
                         ErrorCode.UNKNOWN_SERVER_ERROR,
                         ErrorCode.UNSUPPORTED_VERSION);
+    }
+
+    /// The controller runs the requests of a connection one at a time.
+    @Test
+    void noRequestWaitsBehindAForwardedOne() {
+        lead(2);
+        for (int i = 0; i <= CallQueue.RUNNING_MAX; i++) {
+            unregister(ListenerRole.BROKER);
+        }
+        controller.send(
+                Apis.ASSIGN_REPLICAS_TO_DIRS,
+                ControllerContext.local(0),
+                new AssignReplicasToDirsRequest(),
+                responses::add);
+        tasks.runDue();
+        List<FakePeers.Link> links =
+                IntStream.range(0, peers.connectAttempts()).mapToObj(peers::get).toList();
+        links.forEach(link ->
+                link.negotiateVersions(
+                        0, Apis.ENVELOPE, Apis.UNREGISTER_BROKER, Apis.ASSIGN_REPLICAS_TO_DIRS));
+        tasks.runDue();
+
+        assertThat(links)
+                .hasSize(CallQueue.RUNNING_MAX + 1)
+                .allMatch(link -> link.pendingRequests() == 1);
+        assertThat(links.getLast().next().api()).isEqualTo(Apis.ASSIGN_REPLICAS_TO_DIRS);
+
+        FakePeers.Link fast = links.get(3);
+        fast.respond(fast.next(), new EnvelopeResponse());
+        tasks.runDue();
+        assertThat(responses).hasSize(1);
+        assertThat(fast.next().api()).as("the call that waited").isEqualTo(Apis.ENVELOPE);
+    }
+
+    @Test
+    void waitingCallsTimeOutWithTheRunningOnes() {
+        for (int i = 0; i < 3 * CallQueue.RUNNING_MAX; i++) {
+            unregister(ListenerRole.BROKER);
+        }
+
+        tasks.runForMs(60_200);
+
+        assertThat(responses).hasSize(3 * CallQueue.RUNNING_MAX);
     }
 
     @Test

@@ -24,7 +24,7 @@ record ClusterReplicas(NodeContext node, ReplicationPart replication) implements
     public List<Source> of(PartitionLog log) {
         var sources = new ArrayList<Source>();
         if (node.image().topics().partition(idOf(log)) instanceof PartitionRegistration partition) {
-            var client = BrokerClient.of(node, ChannelNames.REPAIR, TIMEOUT_MS);
+            var client = BrokerClient.pooled(node, ChannelNames.REPAIR, TIMEOUT_MS);
             partition.replicas().stream()
                     .filter(id -> id != node.nodeId())
                     .map(id -> new BrokerSource(client, id, partition.isr().contains(id), log))

@@ -28,7 +28,8 @@ public final class PeerChannels implements AutoCloseable {
     /// The Odradek version sent in ApiVersions.
     public static final String SOFTWARE_VERSION = BuildVersions.ODRADEK;
 
-    private record Key(String purpose, PeerAddress address) {}
+    /// @param number 0, unless the channel belongs to a pool
+    private record Key(String purpose, PeerAddress address, int number) {}
 
     private final Peers peers;
 
@@ -41,6 +42,7 @@ public final class PeerChannels implements AutoCloseable {
     // Guarded by this.
     private final Map<Key, PipelinedChannel> shared = new HashMap<>();
     private final List<PipelinedChannel> dedicated = new ArrayList<>();
+    private final Map<Key, ChannelPool> pools = new ConcurrentHashMap<>();
     private final Map<String, PeerMeters> meters = new ConcurrentHashMap<>();
     private int nextLoop;
     private boolean closed;
@@ -65,13 +67,26 @@ public final class PeerChannels implements AutoCloseable {
     /// the node; callers must not close it.
     ///
     /// @param purpose forms the client ID together with the node ID: `raft` becomes `raft-1`
-    public synchronized PeerChannel channel(String purpose, PeerAddress address) {
-        var key = new Key(purpose, address);
+    public PeerChannel channel(String purpose, PeerAddress address) {
+        return shared(new Key(purpose, address, 0));
+    }
+
+    /// Returns a channel from a [pool][ChannelPool], for exactly one request that may wait and
+    /// needs no order with others. It never is the one that [#channel] returns.
+    public PeerChannel lease(String purpose, PeerAddress address) {
+        return pools.computeIfAbsent(
+                        new Key(purpose, address, 0),
+                        _ -> new ChannelPool(number -> shared(new Key(purpose, address, number))))
+                .lease();
+    }
+
+    private synchronized PeerChannel shared(Key key) {
+        String purpose = key.purpose();
         PipelinedChannel known = shared.get(key);
         if (known == null) {
             TaskQueue loop =
                     ChannelNames.isControl(purpose) ? peers.controlLoop() : nextRoundRobinLoop();
-            known = create(clientId(purpose), purpose, address, loop, VersionCap.STABLE);
+            known = create(clientId(purpose), purpose, key.address(), loop, VersionCap.STABLE);
             shared.put(key, known);
         }
         return known;

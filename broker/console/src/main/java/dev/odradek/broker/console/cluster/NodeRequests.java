@@ -176,11 +176,10 @@ public final class NodeRequests {
             AuthorizationResult<R> checked,
             Charge charge) {
         var pending = new CompletableFuture<Pending<R>>();
-        // Fetches have their own channel. Responses on a channel arrive in order, so a fetch that
-        // waits for records would delay other requests.
+        // Fetches have their own pool, which live tails could fill.
         String channelName =
                 api.equals(Apis.FETCH) ? ChannelNames.CONSOLE_FETCH : ChannelNames.CONSOLE;
-        BrokerClient.of(node, channelName, TIMEOUT_MS)
+        BrokerClient.pooled(node, channelName, TIMEOUT_MS)
                 .send(
                         broker,
                         api,

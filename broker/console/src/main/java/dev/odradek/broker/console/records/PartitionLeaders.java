@@ -44,7 +44,7 @@ public final class PartitionLeaders {
     static final long LONG_TIMEOUT_MS = 15_000;
 
     /// The maximum time that a fetch waits on another broker. It is short because the fetches of
-    /// other console users to that broker queue behind it.
+    /// other console users queue behind it once all connections to that broker are busy.
     private static final int REMOTE_WAIT_MS_MAX = 500;
 
     /// A fetch that returns nothing is repeated at once, so the broker delays it a little.
