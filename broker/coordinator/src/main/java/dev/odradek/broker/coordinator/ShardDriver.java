@@ -4,7 +4,6 @@ import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
-import dev.odradek.base.measure.CommitTimer;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.text.LogText;
@@ -15,18 +14,14 @@ import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorOperation;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.CoordinatorShard;
-import dev.odradek.groups.shard.EncodedRecord;
 import dev.odradek.groups.shard.RecordCodec;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardContext;
 import dev.odradek.groups.shard.ShardCore;
 import dev.odradek.groups.shard.TimerKey;
 import dev.odradek.groups.shard.UndoLog;
-import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
-import dev.odradek.wire.record.ControlRecords;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -72,13 +67,11 @@ final class ShardDriver<S extends CoordinatorShard> {
     private final Clock clock;
     private final CoordinatorMeters meters;
     private final CoordinatorBudget budget;
-    private final CommitTimer commitTimer;
     private final RecordCodec codec;
     private final ShardCore<S> shard;
     private final ShardTimers timers;
-    private final RecordBatches batches;
+    private final ShardAppender appender;
     private final Consumer<ReloadBackoff.Cause> onFailure;
-    private final Runnable onWritten;
     private final RateLimitedLog eventLog;
 
     // In order of arrival, so that a simulation fails them in the same order in every run.
@@ -90,9 +83,6 @@ final class ShardDriver<S extends CoordinatorShard> {
     private boolean flushQueued;
     private long pendingSinceNanos;
     private long reportedBytes;
-
-    /// The last append error, kept so that a repeated error is logged only once.
-    private ErrorCode lastAppendError = ErrorCode.NONE;
 
     /// @param workers the pool that loads the shard and deletes records
     /// @param meters the meters shared by all shards
@@ -118,14 +108,12 @@ final class ShardDriver<S extends CoordinatorShard> {
         this.clock = clock;
         this.meters = meters;
         this.budget = budget;
-        this.commitTimer = meters.newCommitTimer();
         this.onFailure = onFailure;
-        this.onWritten = onWritten;
         this.eventLog = eventLog;
         timers = new ShardTimers(queue, clock);
         codec = new LevelCheckingCodec(definition.codec(), log::features);
         var undo = new UndoLog();
-        batches =
+        var batches =
                 new RecordBatches(
                         definition.type().topic(), log, definition.settings().compression(), clock);
         shard =
@@ -142,6 +130,7 @@ final class ShardDriver<S extends CoordinatorShard> {
                         timers,
                         codec,
                         new ShardCore.Limits(batches, definition.settings().commitTimeoutMs()));
+        appender = new ShardAppender(name(), shard, log, batches, clock, meters, budget, onWritten);
     }
 
     CoordinatorLog log() {
@@ -205,7 +194,7 @@ final class ShardDriver<S extends CoordinatorShard> {
                 () -> {
                     shard.executeInTransaction(clock.wallMs(), transaction.producerId(), action);
                     if (!shard.pending().isEmpty()) {
-                        write(() -> append(shard.pending(), transaction));
+                        write(() -> appendPending(transaction));
                     }
                 });
     }
@@ -219,7 +208,7 @@ final class ShardDriver<S extends CoordinatorShard> {
                 future,
                 () -> {
                     shard.endTransaction(end.producerId(), end.marker().committed(), future);
-                    write(() -> append(end));
+                    write(() -> appender.appendMarker(end));
                 });
     }
 
@@ -396,10 +385,8 @@ final class ShardDriver<S extends CoordinatorShard> {
     private void processCommits() {
         commitQueued.set(false);
         if (state == ShardState.ACTIVE) {
-            long committedUntil = log.highWatermark();
-            commitTimer.committed(committedUntil);
             try {
-                shard.committed(clock.wallMs(), committedUntil);
+                appender.reportCommits();
             } catch (BrokenInvariantException e) {
                 stop("processing the commits of", e);
             }
@@ -438,7 +425,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         flushQueued = false;
         if (state == ShardState.ACTIVE && !shard.pending().isEmpty()) {
             write(() -> {
-                append(shard.pending(), null);
+                appendPending(null);
                 flushSoon();
             });
         }
@@ -450,8 +437,11 @@ final class ShardDriver<S extends CoordinatorShard> {
     private ErrorCode flushAll() {
         while (!shard.pending().isEmpty()) {
             flush();
-            if (lastAppendError != ErrorCode.NONE) {
-                return lastAppendError;
+            if (state != ShardState.ACTIVE) {
+                return ErrorCode.NOT_COORDINATOR;
+            }
+            if (appender.lastError() != ErrorCode.NONE) {
+                return appender.lastError();
             }
         }
         return ErrorCode.NONE;
@@ -497,8 +487,6 @@ final class ShardDriver<S extends CoordinatorShard> {
                 ". Its requests fail with NOT_COORDINATOR until it is reloaded from its log",
                 bug);
         if (state == ShardState.ACTIVE) {
-            // Keeps the caller of flushAll() from running its operation.
-            lastAppendError = ErrorCode.NOT_COORDINATOR;
             closeNow();
             onFailure.accept(ReloadBackoff.Cause.FAILED_ASSERTION);
         }
@@ -519,7 +507,6 @@ final class ShardDriver<S extends CoordinatorShard> {
             stop("writing to", e);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             failures.error("Failed to write to " + name() + ", reloading it", e);
-            lastAppendError = ErrorCode.UNKNOWN_SERVER_ERROR;
             if (shard.isPending()) {
                 bugs.run(
                         () -> "undoing a write to " + name(),
@@ -530,81 +517,10 @@ final class ShardDriver<S extends CoordinatorShard> {
     }
 
     /// @param transaction the transaction that the records belong to, or null for none
-    private void append(List<EncodedRecord> records, @Nullable TransactionalWrite transaction) {
-        VerificationGuard guard =
-                transaction == null ? VerificationGuard.NONE : transaction.guard();
-        int next = 0;
-        long lastOffset = -1;
-        while (next < records.size()) {
-            int until = batches.batchEnd(records, next, shard::pendingUnitEnd);
-            switch (append(batches.build(records.subList(next, until), transaction), guard, 0)) {
-                case CoordinatorLog.AppendResult.Written at -> lastOffset = at.lastOffset();
-                case CoordinatorLog.AppendResult.Rejected(var error) -> {
-                    onAppendRejected(error);
-                    if (next > 0) {
-                        // The earlier batches are in the log, but all of the records have been
-                        // undone in memory, so reload the shard.
-                        reload();
-                    }
-                    return;
-                }
-            }
-            next = until;
+    private void appendPending(@Nullable TransactionalWrite transaction) {
+        if (!appender.appendPending(transaction)) {
+            reload();
         }
-        onAppended(lastOffset);
-    }
-
-    private void append(TransactionEnd end) {
-        ByteBuf marker =
-                ControlRecords.markerBatch(
-                        end.producerId(), end.producerEpoch(), clock.wallMs(), end.marker());
-        switch (append(marker, VerificationGuard.NONE, end.transactionVersion())) {
-            case CoordinatorLog.AppendResult.Written at -> onAppended(at.lastOffset());
-            case CoordinatorLog.AppendResult.Rejected(var error) -> onAppendRejected(error);
-        }
-    }
-
-    private CoordinatorLog.AppendResult append(
-            ByteBuf batch, VerificationGuard guard, int transactionVersion) {
-        // While there is room, a write is appended as in Kafka, because the stall may end in time.
-        if (shard.isBacklogged() && budget.isHalfUsed()) {
-            return new CoordinatorLog.AppendResult.Rejected(ErrorCode.NOT_ENOUGH_REPLICAS);
-        }
-        long startNanos = clock.nanoTime();
-        CoordinatorLog.AppendResult outcome = log.append(batch, guard, transactionVersion);
-        meters.appended(startNanos);
-        return outcome;
-    }
-
-    private void onAppended(long lastOffset) {
-        lastAppendError = ErrorCode.NONE;
-        onWritten.run();
-        shard.appended(clock.wallMs(), lastOffset);
-        long committedUntil = log.highWatermark();
-        if (committedUntil <= lastOffset) {
-            commitTimer.appended(lastOffset + 1);
-        }
-        shard.committed(clock.wallMs(), committedUntil);
-    }
-
-    private void onAppendRejected(ErrorCode error) {
-        switch (error) {
-            case INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, TRANSACTION_COORDINATOR_FENCED -> {
-                // The log is healthy; the writer was fenced or had no valid transaction.
-            }
-            default -> {
-                if (error != lastAppendError) {
-                    LOG.warn(
-                            "Failed to append to {} partition {}, so the requests that wrote the"
-                                    + " records fail: {}",
-                            definition.name(),
-                            log.partition(),
-                            error);
-                    lastAppendError = error;
-                }
-            }
-        }
-        shard.appendFailed(clock.wallMs(), error);
     }
 
     private void enqueue(Runnable task) {
