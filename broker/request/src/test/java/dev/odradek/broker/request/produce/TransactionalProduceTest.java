@@ -277,6 +277,52 @@ class TransactionalProduceTest {
                 .allMatch(partition -> partition.errorCode() == 0);
     }
 
+    /// Runs every sequence of five steps: the producer adds the partition (a), writes (w), ends its
+    /// transaction (e), or is fenced (f). The plain way asks the coordinator about each write.
+    @Test
+    void everyWriteEndsAsIfTheCoordinatorWereAsked() {
+        for (int number = 0; number < 4 * 4 * 4 * 4; number++) {
+            var steps = new StringBuilder("w");
+            for (int shift = 0; shift < 8; shift += 2) {
+                steps.insert(0, "awef".charAt(number >> shift & 3));
+            }
+            compareWithCoordinator(100 + number, steps.toString());
+        }
+    }
+
+    private void compareWithCoordinator(long producerId, String steps) {
+        boolean isAdded = false;
+        boolean isFenced = false;
+        int sequence = 0;
+        for (char step : steps.toCharArray()) {
+            if (step == 'a') {
+                isAdded = !isFenced;
+            } else if (step == 'w') {
+                ErrorCode rejection =
+                        isFenced ? ErrorCode.INVALID_PRODUCER_EPOCH : ErrorCode.INVALID_TXN_STATE;
+                ErrorCode expected = isAdded ? ErrorCode.NONE : rejection;
+                int verifications = coordinator.count();
+                var reply = connection.start(produce, V1, request(batch(producerId, 0, sequence)));
+                if (coordinator.count() > verifications) {
+                    respond(expected);
+                }
+                assertThat(error(reply)).as(steps).isEqualTo(expected);
+                sequence += isAdded ? 1 : 0;
+            } else {
+                isFenced |= step == 'f';
+                if (isAdded) {
+                    short epoch = (short) (isFenced ? 1 : 0);
+                    var end = new EndTxnMarker(!isFenced, 1);
+                    led.append(
+                            ControlRecords.markerBatch(producerId, epoch, 1_000, end),
+                            AppendOrigin.COORDINATOR,
+                            true);
+                }
+                isAdded = false;
+            }
+        }
+    }
+
     @Test
     void verificationCanBeDisabledForTransactionV1() {
         logs.producers.change(86_400_000, false);
