@@ -1,5 +1,7 @@
 package dev.odradek.wire.record;
 
+import io.netty.buffer.ByteBuf;
+
 /// The offsets of the fields in a record batch header, all big-endian:
 ///
 /// ```
@@ -86,5 +88,14 @@ public final class BatchLayout {
             case 2 -> HEADER_BYTES;
             default -> -1;
         };
+    }
+
+    /// Whether the readable bytes begin with the whole header of a batch that
+    /// [RecordBatchView#hasProducerId]. They need not have been validated.
+    public static boolean hasProducerId(ByteBuf records) {
+        int at = records.readerIndex();
+        return records.readableBytes() >= HEADER_BYTES
+                && records.getByte(at + MAGIC_AT) == MAGIC
+                && records.getLong(at + PRODUCER_ID_AT) > NO_PRODUCER_ID;
     }
 }

@@ -53,19 +53,12 @@ enum Overlap {
                 && produce.acks() != CopyWrite.ACKS) {
             for (TopicProduceData topic : produce.topicData()) {
                 for (PartitionProduceData data : topic.partitionData()) {
-                    if (!hasProducerId(BufferedRecords.bufferOf(data.records()))) {
+                    if (!BatchLayout.hasProducerId(BufferedRecords.bufferOf(data.records()))) {
                         return true;
                     }
                 }
             }
         }
         return false;
-    }
-
-    private static boolean hasProducerId(ByteBuf batch) {
-        int at = batch.readerIndex();
-        return batch.readableBytes() >= BatchLayout.HEADER_BYTES
-                && batch.getByte(at + BatchLayout.MAGIC_AT) == BatchLayout.MAGIC
-                && batch.getLong(at + BatchLayout.PRODUCER_ID_AT) > BatchLayout.NO_PRODUCER_ID;
     }
 }

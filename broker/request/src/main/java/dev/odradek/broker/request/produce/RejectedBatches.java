@@ -56,20 +56,14 @@ final class RejectedBatches {
     /// @param records the records that the producer sent for the partition
     /// @return the batch, or null if it is not from an idempotent producer
     static @Nullable IncomingBatch arrival(Object topic, int partition, @Nullable ByteBuf records) {
-        if (records == null || records.readableBytes() < BatchLayout.HEADER_BYTES) {
+        if (records == null || !BatchLayout.hasProducerId(records)) {
             return null;
         }
         int at = records.readerIndex();
-        long producerId = records.getLong(at + BatchLayout.PRODUCER_ID_AT);
-        boolean idempotent =
-                records.getByte(at + BatchLayout.MAGIC_AT) == BatchLayout.MAGIC
-                        && producerId != BatchLayout.NO_PRODUCER_ID;
-        return idempotent
-                ? new IncomingBatch(
-                        new Key(topic, partition, producerId),
-                        records.getShort(at + BatchLayout.PRODUCER_EPOCH_AT),
-                        records.getInt(at + BatchLayout.BASE_SEQUENCE_AT))
-                : null;
+        return new IncomingBatch(
+                new Key(topic, partition, records.getLong(at + BatchLayout.PRODUCER_ID_AT)),
+                records.getShort(at + BatchLayout.PRODUCER_EPOCH_AT),
+                records.getInt(at + BatchLayout.BASE_SEQUENCE_AT));
     }
 
     /// Records a batch with its connection, if the error makes the producer retry it. This includes

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("NullAway.Init") // initialized in open()
 class RejectedBatchesTest {
@@ -97,11 +99,12 @@ class RejectedBatchesTest {
         assertThat(earlierRejection(incoming(0, 1))).isEqualTo(ERROR);
     }
 
-    @Test
-    void ignoresNonIdempotentProducers() {
+    @ParameterizedTest
+    @ValueSource(longs = {BatchLayout.NO_PRODUCER_ID, -2})
+    void ignoresNonIdempotentProducers(long producerId) {
         var records = Unpooled.buffer().writeZero(BatchLayout.HEADER_BYTES);
         records.setByte(BatchLayout.MAGIC_AT, BatchLayout.MAGIC);
-        records.setLong(BatchLayout.PRODUCER_ID_AT, BatchLayout.NO_PRODUCER_ID);
+        records.setLong(BatchLayout.PRODUCER_ID_AT, producerId);
 
         assertThat(RejectedBatches.arrival("topic", 0, records)).isNull();
         assertThat(RejectedBatches.arrival("topic", 0, null)).isNull();
