@@ -39,7 +39,7 @@ public final class RequestPipeline<R extends PendingResponse> {
     private final Transport transport;
     private final PipelineObserver<R> observer;
     private final OutstandingRequests<R> outstanding;
-    private final RequestStarter starter = new RequestStarter(this::mayStart, this::start);
+    private final RequestStarter starter = new RequestStarter(this);
     private final Runnable startWaiting = starter::startWaiting;
     private final ThrottleTimer throttleTimer;
     private final HeapWait heapWait;
@@ -113,6 +113,11 @@ public final class RequestPipeline<R extends PendingResponse> {
         return outstanding.scarceCharge();
     }
 
+    /// Whether either side has closed the connection, or the node has decided to close it.
+    boolean isClosing() {
+        return isClosing;
+    }
+
     ConnectionHeap heap() {
         return connection.heap();
     }
@@ -183,14 +188,14 @@ public final class RequestPipeline<R extends PendingResponse> {
     /// Whether the next request may start. While the connection is closing, throttling and unsent
     /// responses no longer delay requests: they must still be processed, because a producer with
     /// acks=0 considers its records written even if it has disconnected.
-    private boolean mayStart() {
+    boolean mayStart() {
         return !gate.isHeld(ReadGate.Hold.AUTHENTICATION)
                 && (isClosing
                         || !(gate.isHeld(ReadGate.Hold.THROTTLED)
                                 || gate.isHeld(ReadGate.Hold.UNSENT)));
     }
 
-    private void start(PendingResponse request) {
+    void start(PendingResponse request) {
         if (hasUnsentResponses) {
             startedAhead++;
             onBackPressure();
@@ -408,7 +413,6 @@ public final class RequestPipeline<R extends PendingResponse> {
             return;
         }
         isClosing = true;
-        starter.onClosed();
         gate.hold(ReadGate.Hold.STOPPED);
         observer.onClosing(reason, detail);
         outstanding.forEach(this::discardResponse);
@@ -424,7 +428,6 @@ public final class RequestPipeline<R extends PendingResponse> {
     /// it still has, while the gate is open.
     public void onClosed() {
         isClosing = true;
-        starter.onClosed();
         throttleTimer.cancel();
         writer.onClosed();
         outstanding.forEach(this::discardResponse);

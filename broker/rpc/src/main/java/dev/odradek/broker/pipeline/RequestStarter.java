@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.check.OwnedBy;
 import java.util.ArrayDeque;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Starts each request of one connection when all earlier ones have completed, so that it sees
@@ -17,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 @OwnedBy("the connection's event loop")
 final class RequestStarter {
-    private final BooleanSupplier mayStart;
-    private final Consumer<PendingResponse> start;
+    private final RequestPipeline<?> pipeline;
     private final ArrayDeque<PendingResponse> waiting = new ArrayDeque<>(1);
     private @Nullable PendingResponse current;
     private boolean isStarting;
@@ -30,15 +27,12 @@ final class RequestStarter {
     private int running;
     private Overlap runningOverlap = Overlap.NONE;
 
-    // The duplicable requests that have been appended, and whose responses have not been sent.
+    // The duplicable requests that have been appended, and whose responses have not been sent. A
+    // closing connection sends none, and its client will retry the requests on another one.
     private int inDoubt;
-    private boolean isClosed;
 
-    /// @param mayStart whether a queued request may start now; when that changes, the caller must
-    ///   call [#startWaiting]
-    RequestStarter(BooleanSupplier mayStart, Consumer<PendingResponse> start) {
-        this.mayStart = mayStart;
-        this.start = start;
+    RequestStarter(RequestPipeline<?> pipeline) {
+        this.pipeline = pipeline;
     }
 
     void add(PendingResponse request) {
@@ -108,21 +102,17 @@ final class RequestStarter {
     void delivered(PendingResponse request) {
         if (request.hasStarted()) {
             running--;
-            inDoubt -= request.isDuplicable() && !isClosed ? 1 : 0;
+            inDoubt -= request.isDuplicable() && !pipeline.isClosing() ? 1 : 0;
         }
     }
 
-    /// Records that no response reaches the client anymore. It will retry its requests on another
-    /// connection, so those behind [Overlap#DUPLICABLE_MAX] duplicable ones are dropped.
-    void onClosed() {
-        isClosed = true;
-    }
-
+    /// Starts the queued requests that may start now. A closing connection drops those that follow
+    /// [Overlap#DUPLICABLE_MAX] duplicable ones.
     void startWaiting() {
-        while (!isStarting && current == null && hasWaiting() && mayStart.getAsBoolean()) {
+        while (!isStarting && current == null && hasWaiting() && pipeline.mayStart()) {
             if (!mayOverlap(waiting.getFirst())) {
                 hasBlocked = true;
-                if (isClosed && inDoubt >= Overlap.DUPLICABLE_MAX) {
+                if (pipeline.isClosing() && inDoubt >= Overlap.DUPLICABLE_MAX) {
                     dropWaiting();
                 }
                 return;
@@ -161,7 +151,7 @@ final class RequestStarter {
     private void start(PendingResponse request) {
         isStarting = true;
         try {
-            start.accept(request);
+            pipeline.start(request);
         } finally {
             isStarting = false;
         }
