@@ -47,6 +47,13 @@ final class OutstandingRequests<R extends PendingResponse> {
         return requests.peek();
     }
 
+    /// Returns the oldest request if it has started. Requests start in order, so otherwise none is
+    /// running.
+    @Nullable R oldestRunning() {
+        R oldest = requests.peek();
+        return oldest != null && oldest.hasStarted() ? oldest : null;
+    }
+
     /// Returns the first charge that other requests need, or null if there is none.
     @Nullable HeapCharge scarceCharge() {
         for (R request : requests) {

@@ -39,8 +39,8 @@ public final class RequestPipeline<R extends PendingResponse> {
     private final Transport transport;
     private final PipelineObserver<R> observer;
     private final OutstandingRequests<R> outstanding;
-    private final RequestStarter starter = new RequestStarter(this);
-    private final Runnable startWaiting = starter::startWaiting;
+    private final RequestStarter starter;
+    private final Runnable startWaiting;
     private final ThrottleTimer throttleTimer;
     private final HeapWait heapWait;
     private final ResponseWriter<R> writer;
@@ -76,6 +76,8 @@ public final class RequestPipeline<R extends PendingResponse> {
         this.transport = parts.transport();
         this.observer = parts.observer();
         this.outstanding = new OutstandingRequests<>(parts.budget(), gate);
+        this.starter = new RequestStarter(this, outstanding);
+        this.startWaiting = starter::startWaiting;
         this.throttleTimer = new ThrottleTimer(connection.loop(), clock, this::onThrottleEnd);
         this.heapWait = new HeapWait(connection.loop(), gate, this::restart);
         this.writer = new ResponseWriter<>(this, parts);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("the connection's event loop")
 final class RequestStarter {
     private final RequestPipeline<?> pipeline;
+    private final OutstandingRequests<?> outstanding;
     private final ArrayDeque<PendingResponse> waiting = new ArrayDeque<>(1);
     private @Nullable PendingResponse current;
     private boolean isStarting;
@@ -23,16 +24,13 @@ final class RequestStarter {
     // Whether the waiting requests have waited for a response, and not only for a frame.
     private boolean hasBlocked;
 
-    // The running requests, which all have the same overlap.
-    private int running;
-    private Overlap runningOverlap = Overlap.NONE;
-
     // The duplicable requests that have been appended, and whose responses have not been sent. A
     // closing connection sends none, and its client will retry the requests on another one.
     private int inDoubt;
 
-    RequestStarter(RequestPipeline<?> pipeline) {
+    RequestStarter(RequestPipeline<?> pipeline, OutstandingRequests<?> outstanding) {
         this.pipeline = pipeline;
+        this.outstanding = outstanding;
     }
 
     void add(PendingResponse request) {
@@ -79,11 +77,18 @@ final class RequestStarter {
 
     /// Whether the running requests allow no other to overlap with them.
     boolean isFull() {
-        return inDoubt >= Overlap.DUPLICABLE_MAX || (running > 0 && runningOverlap == Overlap.NONE);
+        return inDoubt >= Overlap.DUPLICABLE_MAX || runningOverlap() == Overlap.NONE;
     }
 
     private boolean mayOverlap(PendingResponse next) {
-        return !isFull() && (running == 0 || next.overlap() == runningOverlap);
+        Overlap running = runningOverlap();
+        return !isFull() && (running == null || running == next.overlap());
+    }
+
+    /// Returns the overlap that all running requests have, or null if none is running.
+    private @Nullable Overlap runningOverlap() {
+        PendingResponse oldest = outstanding.oldestRunning();
+        return oldest == null ? null : oldest.overlap();
     }
 
     /// Records that the request has released its frame. Call [#startWaiting] next.
@@ -100,9 +105,8 @@ final class RequestStarter {
 
     /// Records that the request and all earlier ones have completed. Call [#startWaiting] next.
     void delivered(PendingResponse request) {
-        if (request.hasStarted()) {
-            running--;
-            inDoubt -= request.isDuplicable() && !pipeline.isClosing() ? 1 : 0;
+        if (request.isDuplicable() && !pipeline.isClosing()) {
+            inDoubt--;
         }
     }
 
@@ -142,8 +146,6 @@ final class RequestStarter {
     }
 
     private void begin(PendingResponse request) {
-        running++;
-        runningOverlap = request.overlap();
         current = request;
         start(request);
     }

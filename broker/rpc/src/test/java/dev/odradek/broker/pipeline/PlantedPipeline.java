@@ -5,6 +5,7 @@ import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.heap.HeapCharge;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedPipeline {
@@ -14,8 +15,12 @@ public final class PlantedPipeline {
         return charge.tryHold(bytes);
     }
 
-    static boolean addFirst(ArrayDeque<Object> requests, Object request) {
-        return requests.offerFirst(request);
+    static @Nullable Object peekLast(ArrayDeque<Object> requests) {
+        return requests.peekLast();
+    }
+
+    static Object removeLast(ArrayDeque<Object> requests) {
+        return requests.removeLast();
     }
 
     static boolean alwaysIdle(RequestStarter starter) {

@@ -26,7 +26,13 @@ final class PlantedPipelineBugs {
             List.of(
                     bug(119, "RESPONSES_OVERTAKE")
                             .describedAs("A response leaves before those of earlier requests")
-                            .plantedBy(replaceCall(OUTSTANDING, "add", "add", PLANTED + "addFirst"))
+                            .plantedBy(
+                                    replaceCall(OUTSTANDING, "first", "peek", PLANTED + "peekLast"),
+                                    replaceCall(
+                                            OUTSTANDING,
+                                            "removeFirst",
+                                            "remove",
+                                            PLANTED + "removeLast"))
                             .foundBy(PipelineChecks.RESPONSES_IN_ORDER, BUILD),
                     bug(119, "REQUEST_OVERTAKES_APPEND")
                             .describedAs("A request starts during the appends of an earlier one")
