@@ -12,7 +12,6 @@ import dev.odradek.broker.dispatch.heap.HeapCharge;
 import dev.odradek.broker.pipeline.PendingResponse.Outcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The request pipeline of one connection. Reads requests ahead, starts them as the
@@ -42,6 +41,7 @@ public final class RequestPipeline<R extends PendingResponse> {
     private final RequestStarter starter;
     private final Runnable startWaiting;
     private final ThrottleTimer throttleTimer;
+    private final CleanUpTimer cleanUpTimer;
     private final HeapWait heapWait;
     private final ResponseWriter<R> writer;
     private final FlushScheduler flushes;
@@ -50,7 +50,6 @@ public final class RequestPipeline<R extends PendingResponse> {
     private @Nullable PendingResponse dispatching;
     private long lastReceivedNanos;
     private boolean isClosing;
-    private boolean isCleanUpScheduled;
     private boolean hasUnsentResponses;
     // The number of requests that have started since that became true.
     private int startedAhead;
@@ -79,6 +78,7 @@ public final class RequestPipeline<R extends PendingResponse> {
         this.starter = new RequestStarter(this, outstanding);
         this.startWaiting = starter::startWaiting;
         this.throttleTimer = new ThrottleTimer(connection.loop(), clock, this::onThrottleEnd);
+        this.cleanUpTimer = new CleanUpTimer(connection.loop(), outstanding, starter);
         this.heapWait = new HeapWait(connection.loop(), gate, this::restart);
         this.writer = new ResponseWriter<>(this, parts);
         this.flushes = writer.flushes();
@@ -172,7 +172,7 @@ public final class RequestPipeline<R extends PendingResponse> {
         starter.add(request);
         if (isClosing) {
             starter.startWaiting();
-            scheduleCleanUp();
+            cleanUpTimer.schedule();
         } else {
             outstanding.pauseIfAtLimit();
         }
@@ -439,31 +439,6 @@ public final class RequestPipeline<R extends PendingResponse> {
         gate.lift(ReadGate.Hold.DISK);
         heapWait.onClosed();
         starter.startWaiting();
-        scheduleCleanUp();
-    }
-
-    /// Bounds the time for which a closed connection holds memory. Closing is the usual way to
-    /// recover it, and no longer possible.
-    private void scheduleCleanUp() {
-        if (!isCleanUpScheduled && (starter.hasWaiting() || outstanding.usesHeapBudgets())) {
-            isCleanUpScheduled = true;
-            R first = outstanding.first();
-            connection.loop().schedule(HeapCharge.SCARCE_MS_MAX, () -> cleanUp(first));
-        }
-    }
-
-    /// Drops the requests behind one that may wait for days, as a JoinGroup can. Those behind an
-    /// append are kept, because their producer may use acks=0.
-    ///
-    /// @param first the first outstanding request when the clean-up was scheduled
-    private void cleanUp(@Nullable R first) {
-        isCleanUpScheduled = false;
-        outstanding.releaseHeap();
-        if (starter.isFull() && Objects.equals(first, outstanding.first())) {
-            starter.dropWaiting();
-        }
-        if (starter.hasWaiting()) {
-            scheduleCleanUp();
-        }
+        cleanUpTimer.schedule();
     }
 }
