@@ -13,7 +13,6 @@
 
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-raft</artifactId></dependency>
-    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
 
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -42,8 +42,7 @@ final class MeteredRequest extends PendingResponse {
     }
 
     @Override
-    public void onRequestStart(RequestContext requestContext, Message request) {
-        super.onRequestStart(requestContext, request);
+    protected void onParsed(RequestContext requestContext, Message request) {
         context = requestContext;
         kind = RequestKind.of(request.apiKey(), requestContext.apiVersion(), request);
         waitReason = WaitReason.of(request);

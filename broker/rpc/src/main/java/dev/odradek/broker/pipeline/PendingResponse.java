@@ -2,7 +2,6 @@ package dev.odradek.broker.pipeline;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.errorprone.annotations.OverridingMethodsMustInvokeSuper;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -85,10 +84,13 @@ public abstract class PendingResponse implements ResponseSlot {
     }
 
     @Override
-    @OverridingMethodsMustInvokeSuper
-    public void onRequestStart(RequestContext context, Message request) {
+    public final void onRequestStart(RequestContext context, Message request) {
         isDuplicable = overlap == Overlap.PRODUCE && Overlap.isDuplicable(request);
+        onParsed(context, request);
     }
+
+    /// Shows the request to the observer's subclass; see [ResponseSlot#onRequestStart].
+    protected void onParsed(RequestContext context, Message request) {}
 
     /// Marks the request as started, and returns its frame.
     ByteBuf start() {

@@ -119,8 +119,7 @@ public final class PipelineChecks implements PipelineObserver<PipelineChecks.Req
         }
 
         @Override
-        public void onRequestStart(RequestContext context, Message request) {
-            super.onRequestStart(context, request);
+        protected void onParsed(RequestContext context, Message request) {
             if (!context.connection().isForwarded()) {
                 clientId = context.clientId();
                 checkStart(this);
