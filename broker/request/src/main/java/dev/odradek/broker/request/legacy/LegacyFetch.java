@@ -16,7 +16,6 @@ import dev.odradek.broker.request.legacy.LegacyFetchState.Loading;
 import dev.odradek.broker.request.legacy.LegacyFetchState.Queued;
 import dev.odradek.broker.request.legacy.LegacyFetchState.Reading;
 import dev.odradek.broker.request.legacy.LegacyFetchState.ScarceLoans;
-import dev.odradek.broker.request.legacy.LegacyFetchState.Starting;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.ReleasableRecords;
 import dev.odradek.wire.ErrorCode;
@@ -68,7 +67,7 @@ final class LegacyFetch implements Responder<FetchResponse> {
     private SkippedOffsets skipped = new SkippedOffsets();
     private List<FetchedPartition> order = List.of();
     private long deadlineMs;
-    private LegacyFetchState state = new Starting();
+    private LegacyFetchState state = new Reading(false, false);
 
     LegacyFetch(
             FetchAdapter adapter,
@@ -82,38 +81,36 @@ final class LegacyFetch implements Responder<FetchResponse> {
     }
 
     void start() {
-        onLoop(() -> {
-            expect(Starting.class);
-            boolean hasHardLimit = context.apiVersion() < FIRST_VERSION_WITH_SOFT_LIMITS;
-            for (FetchTopic topic : request.topics()) {
-                for (var partition : topic.partitions()) {
-                    var key = new FetchKey(Uuid.ZERO, topic.topic(), partition.partition());
-                    partitions.put(
-                            key,
-                            new FetchedPartition(
-                                    key, partition, hasHardLimit, adapter.conversions(), context));
-                }
-            }
-            // Before version 3, the order of the partitions in a request has no meaning, so start
-            // at an arbitrary one. That serves all of them even if the client reconnects for each
-            // fetch.
-            int fallback = hasHardLimit ? (int) (context.receivedNanos() % LARGE_PRIME) : 0;
-            order = FetchRotation.of(context.connection()).order(partitions, fallback);
-            skipped = SkippedOffsets.onFetch(context.connection());
-            for (FetchedPartition partition : order) {
-                if (!isFollower() && find(partition) instanceof Partition hosted) {
-                    skipped.resume(partition, hosted);
-                }
-            }
-            deadlineMs = adapter.clock().monotonicMs() + request.maxWaitMs();
-            context.connection().whenClosed(onClosed);
-            read(order, new Reading(false, false));
-        });
+        runStep(this::readAll);
     }
 
-    private void read(List<FetchedPartition> wanted, Reading reading) {
-        state = reading;
-        long startNanos = adapter.clock().nanoTime();
+    private void readAll() {
+        boolean hasHardLimit = context.apiVersion() < FIRST_VERSION_WITH_SOFT_LIMITS;
+        for (FetchTopic topic : request.topics()) {
+            for (var partition : topic.partitions()) {
+                var key = new FetchKey(Uuid.ZERO, topic.topic(), partition.partition());
+                partitions.put(
+                        key,
+                        new FetchedPartition(
+                                key, partition, hasHardLimit, adapter.conversions(), context));
+            }
+        }
+        // Before version 3, the order of the partitions in a request has no meaning, so start at an
+        // arbitrary one. That serves all of them even if the client reconnects for each fetch.
+        int fallback = hasHardLimit ? (int) (context.receivedNanos() % LARGE_PRIME) : 0;
+        order = FetchRotation.of(context.connection()).order(partitions, fallback);
+        skipped = SkippedOffsets.onFetch(context.connection());
+        for (FetchedPartition partition : order) {
+            if (!isFollower() && find(partition) instanceof Partition hosted) {
+                skipped.resume(partition, hosted);
+            }
+        }
+        deadlineMs = adapter.clock().monotonicMs() + request.maxWaitMs();
+        context.connection().whenClosed(onClosed);
+        read(order);
+    }
+
+    private void read(List<FetchedPartition> wanted) {
         var current =
                 new FetchRequest()
                         // As in Kafka 3.9, the debugging replica ID (-2) counts as a consumer.
@@ -136,7 +133,6 @@ final class LegacyFetch implements Responder<FetchResponse> {
                         : context.admittedBy(new UncountedReads(context.fetchAdmission())),
                 current,
                 this);
-        responder.frameProgress().recordWork(adapter.clock().nanoTime() - startNanos);
     }
 
     private int remainingMs() {
@@ -314,9 +310,11 @@ final class LegacyFetch implements Responder<FetchResponse> {
         // Never read past skipped batches for a follower: its fetch offset acknowledges records, so
         // only the follower may advance it.
         if (readsOn && !hasMessages && !isFollower()) {
-            var next = new Reading(remainingMs() == 0, latest.hasHadBatches());
+            state = new Reading(remainingMs() == 0, latest.hasHadBatches());
             context.fetchAdmission().refund(latest.sizeBytes());
-            read(skipping.isEmpty() ? order : skipping, next);
+            long startNanos = adapter.clock().nanoTime();
+            read(skipping.isEmpty() ? order : skipping);
+            responder.frameProgress().recordWork(adapter.clock().nanoTime() - startNanos);
         } else {
             respond(latest);
         }
@@ -365,20 +363,19 @@ final class LegacyFetch implements Responder<FetchResponse> {
                 : null;
     }
 
-    /// Runs the next step on the event loop, or abandons the fetch if the connection or the loop is
-    /// closed.
+    /// Runs the next step on the event loop, or abandons the fetch if the loop is closed.
     private void onLoop(Runnable step) {
-        boolean isAccepted =
-                context.loop()
-                        .tryExecute(() -> {
-                            if (!context.connection().isOpen()) {
-                                abandon();
-                            } else if (!bugs.run(ACTIVITY, step)) {
-                                onBug();
-                            }
-                        });
-        if (!isAccepted) {
+        if (!context.loop().tryExecute(() -> runStep(step))) {
             context.connection().onLoop(this::abandon);
+        }
+    }
+
+    /// Runs a step, or abandons the fetch if the connection is closed.
+    private void runStep(Runnable step) {
+        if (!context.connection().isOpen()) {
+            abandon();
+        } else if (!bugs.run(ACTIVITY, step)) {
+            onBug();
         }
     }
 

@@ -3,18 +3,15 @@ package dev.odradek.broker.request.legacy;
 /// The current step of a [LegacyFetch], with the values that this step and the next ones need.
 ///
 /// ```
-///                             +---------- no batches ----------+
-///                             |                                v
-///   Starting -> Reading -> Loading -> Queued -> Converting -> Completed
-///                  ^                                |
-///                  +---- no messages: read again ---+
+///                 +---------- no batches ----------+
+///                 |                                v
+///   Reading -> Loading -> Queued -> Converting -> Completed
+///      ^                                |
+///      +---- no messages: read again ---+
 /// ```
 ///
 /// Any state also leads to Completed if the connection closes, the node stops or a step fails.
 sealed interface LegacyFetchState {
-    /// Waits for the connection's event loop.
-    record Starting() implements LegacyFetchState {}
-
     /// Waits for the handler of the current Fetch versions to return batches.
     ///
     /// @param isLast whether this read repeats an earlier one, and began when the maximum wait time
