@@ -1,6 +1,7 @@
 package dev.odradek.broker.security.acl;
 
 import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.DelegatingHandler;
 import dev.odradek.broker.dispatch.FrameProgress;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -9,7 +10,6 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /// authorization errors.
 ///
 /// An authorizer that may block is called on a worker thread, both before the handler runs and when
-/// the response must be completed.
+/// the response must be completed. Appends stay in order, because a Produce request holds its frame
+/// meanwhile; see [FrameProgress].
 record AuthorizedHandler<Q extends Message, R extends Message>(
         RequestHandler<Q, R> delegate, EnforcedAuthorization authorization)
         implements DelegatingHandler<Q, R> {
@@ -31,30 +32,20 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
 
     @Override
     public void handle(RequestContext context, Q request, Responder<R> reply) {
-        BlockingAuthorizerQueue queue = authorization.queue(context.role());
-        if (queue == null || !authorization.checksBeforeHandling(context.role(), api())) {
+        WorkerPool workers = authorization.workers(context.role());
+        if (workers == null || !authorization.checksBeforeHandling(context.role(), api())) {
             proceed(context, request, reply, check(context, request));
-            return;
+        } else {
+            workers.tryExecute(() ->
+                    runGuarded(
+                            context, request, reply, () -> checkOnWorker(context, request, reply)));
         }
-        var checked = new AtomicReference<CheckedRequest<Q, R>>();
-        queue.submit(
-                context.connection(),
-                () ->
-                        runGuarded(
-                                context,
-                                request,
-                                reply,
-                                () -> checked.set(check(context, request))),
-                () -> {
-                    CheckedRequest<Q, R> found = checked.get();
-                    if (found != null) {
-                        runGuarded(
-                                context,
-                                request,
-                                reply,
-                                () -> proceed(context, request, reply, found));
-                    }
-                });
+    }
+
+    private void checkOnWorker(RequestContext context, Q request, Responder<R> reply) {
+        CheckedRequest<Q, R> checked = check(context, request);
+        Runnable next = () -> proceed(context, request, reply, checked);
+        context.loop().tryExecute(() -> runGuarded(context, request, reply, next));
     }
 
     private CheckedRequest<Q, R> check(RequestContext context, Q request) {
@@ -110,11 +101,11 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
         return new Responder<>() {
             @Override
             public void send(R response) {
-                BlockingAuthorizerQueue queue = authorization.queue(context.role());
-                if (queue == null) {
+                WorkerPool workers = authorization.workers(context.role());
+                if (workers == null) {
                     reply.send(checked.complete(response));
                 } else {
-                    queue.run(() ->
+                    workers.tryExecute(() ->
                             runGuarded(
                                     context,
                                     request,

@@ -15,7 +15,6 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Message;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +37,9 @@ final class EnforcedAuthorization implements Authorization {
 
     private final Function<ListenerRole, Authorizer> authorizers;
 
-    /// Queues by the role of the client's listener; empty if the authorizer never blocks.
-    private final Map<ListenerRole, BlockingAuthorizerQueue> queues =
-            new EnumMap<>(ListenerRole.class);
+    /// The threads that call the authorizer, by the role of the client's listener; empty if it
+    /// never blocks. They reject tasks only at shutdown, which closes the connections.
+    private final Map<ListenerRole, WorkerPool> workers;
 
     private final Supplier<ClusterImage> image;
     private final BooleanSupplier createsTopics;
@@ -53,7 +52,7 @@ final class EnforcedAuthorization implements Authorization {
             BooleanSupplier createsTopics,
             ForeignRegistry registry) {
         this.authorizers = authorizers.andThen(MirrorStateAuthorizer::new);
-        workers.forEach((role, pool) -> queues.put(role, new BlockingAuthorizerQueue(pool)));
+        this.workers = Map.copyOf(workers);
         this.image = image;
         this.createsTopics = createsTopics;
         this.registry = registry;
@@ -77,9 +76,9 @@ final class EnforcedAuthorization implements Authorization {
         return guarded;
     }
 
-    /// The queue for calls of a blocking authorizer; null if the authorizer never blocks.
-    @Nullable BlockingAuthorizerQueue queue(ListenerRole role) {
-        return queues.get(role);
+    /// The threads that call a blocking authorizer; null if the authorizer never blocks.
+    @Nullable WorkerPool workers(ListenerRole role) {
+        return workers.get(role);
     }
 
     /// Whether requests of an API are authorized before the handler runs, rather than only by the
@@ -90,11 +89,11 @@ final class EnforcedAuthorization implements Authorization {
 
     @Override
     public void run(ListenerRole role, Runnable task) {
-        BlockingAuthorizerQueue queue = queues.get(role);
-        if (queue == null) {
+        WorkerPool pool = workers.get(role);
+        if (pool == null) {
             task.run();
         } else {
-            queue.run(task);
+            pool.tryExecute(task);
         }
     }
 
@@ -115,7 +114,7 @@ final class EnforcedAuthorization implements Authorization {
                         request(ListenerRole.BROKER, api, context, message),
                         topicIdsSince,
                         changeCount(ListenerRole.BROKER),
-                        queues.get(ListenerRole.BROKER));
+                        workers.get(ListenerRole.BROKER));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.acl;
 
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.metadata.AclOperation;
@@ -18,7 +19,7 @@ final class FetchAccess implements FetchAuthorization {
     private final CheckedRequest<?, ?> request;
     private final int topicIdsSince;
     private final long changes;
-    private final @Nullable BlockingAuthorizerQueue queue;
+    private final @Nullable WorkerPool workers;
 
     /// The authorization result by resource name: NONE if reading is allowed, otherwise the error.
     private final Map<String, ErrorCode> results = new HashMap<>();
@@ -28,16 +29,16 @@ final class FetchAccess implements FetchAuthorization {
     private @Nullable String lastUnresolved;
 
     /// @param topicIdsSince the first version of the request that identifies topics by ID
-    /// @param queue runs the authorizer calls; null if the authorizer never blocks
+    /// @param workers run the authorizer calls; null if the authorizer never blocks
     FetchAccess(
             CheckedRequest<?, ?> request,
             int topicIdsSince,
             long changes,
-            @Nullable BlockingAuthorizerQueue queue) {
+            @Nullable WorkerPool workers) {
         this.topicIdsSince = topicIdsSince;
         this.request = request;
         this.changes = changes;
-        this.queue = queue;
+        this.workers = workers;
     }
 
     @Override
@@ -52,7 +53,7 @@ final class FetchAccess implements FetchAuthorization {
             return ErrorCode.UNKNOWN_TOPIC_ID;
         }
         ErrorCode result = results.get(name);
-        if (result == null && queue == null) {
+        if (result == null && workers == null) {
             authorizeAsync(List.of(name), isFollower);
             result = results.get(name);
         }
@@ -85,10 +86,10 @@ final class FetchAccess implements FetchAuthorization {
                         onComplete.run();
                     }
                 };
-        if (queue == null) {
+        if (workers == null) {
             task.run();
         } else {
-            queue.run(task);
+            workers.tryExecute(task);
         }
     }
 
