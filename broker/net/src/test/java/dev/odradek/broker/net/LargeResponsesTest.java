@@ -20,15 +20,20 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that the node builds one large response at a time. A request specifies the number of
-/// entries in its response, and its correlation ID may select a fault.
+/// entries in its response, and its correlation ID may select a fault or another way to build.
 class LargeResponsesTest {
     private static final int VERSION = 12;
     private static final int BLOCKS = 100;
     private static final int FAILS = 101;
+    private static final int ON_LOOP = 102;
+    private static final int COLLECTS = 103;
     private static final int SMALL = 1_000;
     private static final int LARGE = 1_001;
 
@@ -57,6 +62,20 @@ class LargeResponsesTest {
         assertThat(large.topics()).hasSize(LARGE);
         assertThat(large.clusterId()).startsWith("large-response-");
         assertThat(receive(client, 2).clusterId()).startsWith("network-");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, COLLECTS})
+    void workerSendsTheSameResponseAsTheEventLoop(int correlationId) throws IOException {
+        RawClient client = node.slowClient();
+        send(client, ON_LOOP, LARGE);
+        send(client, correlationId, LARGE);
+
+        MetadataResponse plain = receive(client, ON_LOOP);
+        MetadataResponse fromWorker = receive(client, correlationId);
+        assertThat(plain.clusterId()).startsWith("network-");
+        assertThat(fromWorker.clusterId()).startsWith("large-response-");
+        assertThat(fromWorker.clusterId(null)).isEqualTo(plain.clusterId(null));
     }
 
     @Test
@@ -144,7 +163,15 @@ class LargeResponsesTest {
             RequestContext context, MetadataRequest request, Responder<MetadataResponse> reply) {
         var wanted = requireNonNull(request.topics()).getFirst();
         int entries = Integer.parseInt(String.valueOf(wanted.name()));
-        reply.build(entries, () -> reply.send(build(context.correlationId(), entries)));
+        int id = context.correlationId();
+        switch (id) {
+            case ON_LOOP -> reply.send(build(id, entries));
+            case COLLECTS ->
+                    reply.collect(
+                            IntStream.range(0, entries).boxed().toList(),
+                            keys -> reply.send(build(id, keys.size())));
+            default -> reply.build(entries, () -> reply.send(build(id, entries)));
+        }
         requests.incrementAndGet();
     }
 
