@@ -8,6 +8,7 @@ import dev.odradek.broker.RunningCluster;
 import dev.odradek.broker.sizes.Wire.Call;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeProducersRequest;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Lets many clients request large responses from a node whose heap is half full, and never read
-/// them. The node must close some of them, and go on serving a producer.
+/// them. They must stay within their user's shares, and the node must go on serving a producer.
 @Tag("long")
 class UnreadResponsesHeapTest {
     private static final int HEAP_MB = 128;
@@ -36,31 +37,53 @@ class UnreadResponsesHeapTest {
         IntFunction<List<Call<?>>> requests(Population population);
     }
 
-    /// The order of the partitions makes each response different.
+    /// Waits until the node has dealt with the clients.
+    private interface Reaction {
+        void await(List<Wire> clients) throws Exception;
+    }
+
+    /// The order of the partitions makes each response different. Together they exceed the share,
+    /// so the node must close some clients to serve the others.
     @Test
     void survivesDescriptionsOfAllProducers() throws Exception {
-        survives(population ->
-                client -> {
-                    var partitions = new ArrayList<>(each(0, PARTITIONS_PER_TOPIC, index -> index));
-                    Collections.rotate(partitions, client);
-                    return List.of(describeProducers(population.localTopics(), partitions));
+        survives(
+                population ->
+                        client -> {
+                            var partitions =
+                                    new ArrayList<>(each(0, PARTITIONS_PER_TOPIC, index -> index));
+                            Collections.rotate(partitions, client);
+                            return List.of(describeProducers(population.localTopics(), partitions));
+                        },
+                _ ->
+                        RunningCluster.await(
+                                "the node has closed a client, or has exited",
+                                this::hasClosedOrExited));
+    }
+
+    /// Requests with few keys do not take turns. But a connection starts none while a response is
+    /// unsent, so the node closes a client only if too many responses are being built at once.
+    @Test
+    void survivesPipelinedDescriptionsOfFewPartitions() throws Exception {
+        survives(
+                _ -> client -> Collections.nCopies(PIPELINED, describeFewPartitions(client)),
+                clients -> {
+                    int served = 0;
+                    for (Wire client : clients) {
+                        served += client.getsResponse() ? 1 : 0;
+                    }
+                    assertThat(served).isPositive();
                 });
     }
 
-    /// Requests with few keys do not take turns.
-    @Test
-    void survivesPipelinedDescriptionsOfFewPartitions() throws Exception {
-        survives(_ ->
-                client ->
-                        Collections.nCopies(
-                                PIPELINED,
-                                describeProducers(
-                                        List.of(Population.localTopic(0)),
-                                        each(
-                                                0,
-                                                8,
-                                                index ->
-                                                        (client + index) % PARTITIONS_PER_TOPIC))));
+    private boolean hasClosedOrExited() throws IOException {
+        return Files.readString(root.resolve("output"))
+                .matches("(?s).*(Closing connection|OutOfMemory).*");
+    }
+
+    private static Call<?> describeFewPartitions(int first) {
+        return describeProducers(
+                List.of(Population.localTopic(0)),
+                each(0, 8, index -> (first + index) % PARTITIONS_PER_TOPIC));
     }
 
     private static Call<?> describeProducers(List<String> topics, List<Integer> partitions) {
@@ -75,7 +98,7 @@ class UnreadResponsesHeapTest {
         return new Call<>(Apis.DESCRIBE_PRODUCERS, 0, request);
     }
 
-    private void survives(Scenario scenario) throws Exception {
+    private void survives(Scenario scenario, Reaction reaction) throws Exception {
         Site site = Site.in(root);
         var clients = new ArrayList<Wire>();
         try (var node = SizedProcess.withHeap(site, HEAP_MB);
@@ -88,11 +111,7 @@ class UnreadResponsesHeapTest {
                     clients.add(Wire.withoutReading(site.port()));
                     clients.getLast().sendAll(requests.apply(i));
                 }
-                RunningCluster.await(
-                        "the node has closed a client, or has exited",
-                        () ->
-                                Files.readString(root.resolve("output"))
-                                        .matches("(?s).*(Closing connection|OutOfMemory).*"));
+                reaction.await(clients);
                 long before = producer.acknowledged();
                 RunningCluster.await(
                         "the producer goes on", () -> producer.acknowledged() > before);

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -115,6 +116,17 @@ final class Wire implements AutoCloseable {
         ByteBuf frames = Unpooled.buffer();
         calls.forEach(call -> encode(call, frames));
         frames.readBytes(socket.getOutputStream(), frames.readableBytes());
+    }
+
+    /// Waits for the first byte of a response, after which no response can be read anymore.
+    ///
+    /// @return false if the node has closed the connection instead
+    boolean getsResponse() throws IOException {
+        try {
+            return in.read() >= 0;
+        } catch (SocketException _) {
+            return false;
+        }
     }
 
     private void send(Call<?> call) throws IOException {
