@@ -2,16 +2,11 @@ package dev.odradek.compat.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Node;
-import dev.odradek.compat.harness.Shape;
-import dev.odradek.compat.hostile.Wire;
-import dev.odradek.compat.releases.MessageCodec;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,11 +19,7 @@ import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,11 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ShortcutsAgreeWithKafkaIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /// A fetch that misses its data waits longer than the test does.
-    private static final long FETCH_WAIT_MS = 3 * TIMEOUT.toMillis();
-
-    private static final Shape SHAPE =
-            new Shape(List.of(Shape.Role.COMBINED, Shape.Role.BROKER), Shape.Voters.STATIC);
     private static final Map<String, String> SETTINGS =
             Map.of(
                     "broker.session.timeout.ms", "120000",
@@ -57,20 +43,20 @@ class ShortcutsAgreeWithKafkaIT {
     @ParameterizedTest
     @EnumSource
     void clientsSeeTheSame(Node.Kind kind) throws Exception {
-        try (var cluster = Cluster.create("shortcuts/" + kind, SHAPE, SETTINGS).of(kind)) {
+        try (var cluster = Cluster.create("shortcuts/" + kind, Side.SHAPE, SETTINGS).of(kind)) {
             cluster.format().start();
             Clients clients = Clients.of(cluster.bootstrap());
             createTopics(clients);
-            try (var wire = new Wire(cluster.member(Side.LEADER).node().port())) {
-                requestsSeeEarlierOnes(wire, clients);
+            try (var client = new RawClient(cluster.member(Side.LEADER).node())) {
+                requestsSeeEarlierOnes(client, clients);
                 appendTimesRise(clients);
                 forwardedChangesKeepTheirOrder(cluster);
-                commitEndsTheWaitForAMinimum(wire, clients);
-                awaitSuccess(wire, commit("idle", 1));
-                awaitSuccess(wire, commit("busy", 2));
+                commitEndsTheWaitForAMinimum(client, clients);
+                client.awaitSuccess(commit("idle", 1));
+                client.awaitSuccess(commit("busy", 2));
                 cluster.member(Side.FOLLOWER).pause();
                 try {
-                    readsShowTheCommittedState(wire);
+                    readsShowTheCommittedState(client);
                 } finally {
                     cluster.member(Side.FOLLOWER).resume();
                 }
@@ -96,23 +82,25 @@ class ShortcutsAgreeWithKafkaIT {
         }
     }
 
-    private static void requestsSeeEarlierOnes(Wire wire, Clients clients) throws Exception {
-        awaitSuccess(wire, endOffset());
-        var requests = new ArrayList<>(Collections.nCopies(20, produce()));
-        requests.add(endOffset());
-        send(wire, requests);
+    private static void requestsSeeEarlierOnes(RawClient client, Clients clients) throws Exception {
+        Request produce = Requests.produce("ordered", 1);
+        Request endOffset = Requests.endOffset("ordered");
+        client.awaitSuccess(endOffset);
+        var requests = new ArrayList<>(Collections.nCopies(20, produce));
+        requests.add(endOffset);
+        client.send(requests);
         for (long offset : LongStream.range(0, 20).toArray()) {
-            assertThat(receive(wire, produce()).findPath("baseOffset").asLong()).isEqualTo(offset);
+            assertThat(client.receive(produce).findPath("baseOffset").asLong()).isEqualTo(offset);
         }
-        assertThat(receive(wire, endOffset()).findPath("offset").asLong()).isEqualTo(20);
+        assertThat(client.receive(endOffset).findPath("offset").asLong()).isEqualTo(20);
 
-        Request fetch = fetch("ordered", 20, 1);
-        send(wire, List.of(fetch, endOffset()));
+        Request fetch = Requests.fetch("ordered", 20, 1);
+        client.send(List.of(fetch, endOffset));
         try (var producer = clients.producer()) {
             var _ = producer.send(new ProducerRecord<>("ordered", new byte[1])).get();
         }
-        assertThat(receive(wire, fetch).findPath("highWatermark").asLong()).isEqualTo(21);
-        assertThat(receive(wire, endOffset()).findPath("offset").asLong()).isEqualTo(21);
+        assertThat(client.receive(fetch).findPath("highWatermark").asLong()).isEqualTo(21);
+        assertThat(client.receive(endOffset).findPath("offset").asLong()).isEqualTo(21);
     }
 
     /// The last response is large enough for Odradek to build it on a worker.
@@ -132,10 +120,10 @@ class ShortcutsAgreeWithKafkaIT {
                         "DescribeConfigs",
                         4,
                         Map.of("resources", Collections.nCopies(100, resource)));
-        try (var wire = new Wire(cluster.member(Side.FOLLOWER).node().port())) {
-            send(wire, requests);
+        try (var client = new RawClient(cluster.member(Side.FOLLOWER).node())) {
+            client.send(requests);
             for (Request request : requests) {
-                assertThat(Side.errors(receive(wire, request)))
+                assertThat(Side.errors(client.receive(request)))
                         .as("%s", request)
                         .containsOnly(Errors.NONE);
             }
@@ -143,7 +131,7 @@ class ShortcutsAgreeWithKafkaIT {
             Await.within(TIMEOUT)
                     .until(
                             "the last retention in every result",
-                            () -> call(wire, describe).findValuesAsText("value"),
+                            () -> client.call(describe).findValuesAsText("value"),
                             values -> Collections.frequency(values, "864000000") == 100);
         }
     }
@@ -199,98 +187,40 @@ class ShortcutsAgreeWithKafkaIT {
         }
     }
 
-    private static void commitEndsTheWaitForAMinimum(Wire wire, Clients clients) throws Exception {
+    private static void commitEndsTheWaitForAMinimum(RawClient client, Clients clients)
+            throws Exception {
         try (var producer = clients.with("transactional.id", "id").producer()) {
             producer.initTransactions();
             producer.beginTransaction();
             var _ = producer.send(new ProducerRecord<>("transactions", new byte[100_000])).get();
-            Request fetch = fetch("transactions", 0, 50_000).with("isolationLevel", 1);
-            send(wire, List.of(fetch));
-            assertThat(wire.receive(Duration.ofMillis(500))).isEqualTo(new Wire.Result.Silence());
+            Request fetch = Requests.fetch("transactions", 0, 50_000).with("isolationLevel", 1);
+            client.send(fetch);
+            client.assertNoResponse();
 
             producer.commitTransaction();
 
-            assertThat(receive(wire, fetch).findPath("lastStableOffset").asLong()).isEqualTo(2);
+            assertThat(client.receive(fetch).findPath("lastStableOffset").asLong()).isEqualTo(2);
         }
     }
 
-    private static void readsShowTheCommittedState(Wire wire) throws IOException {
+    private static void readsShowTheCommittedState(RawClient client) throws IOException {
         // The errors prove that these records were not replicated.
-        assertThat(Side.succeeded(call(wire, commit("busy", 3)))).isFalse();
-        assertThat(Side.succeeded(call(wire, commit("new", 4)))).isFalse();
+        assertThat(Side.succeeded(client.call(commit("busy", 3)))).isFalse();
+        assertThat(Side.succeeded(client.call(commit("new", 4)))).isFalse();
 
-        assertThat(committedOffset(wire, "idle")).isEqualTo(1);
-        assertThat(committedOffset(wire, "busy")).isEqualTo(2);
-        assertThat(call(wire, new Request("ListGroups", 4, Map.of())).findValuesAsText("groupId"))
+        assertThat(committedOffset(client, "idle")).isEqualTo(1);
+        assertThat(committedOffset(client, "busy")).isEqualTo(2);
+        assertThat(client.call(new Request("ListGroups", 4, Map.of())).findValuesAsText("groupId"))
                 .containsExactlyInAnyOrder("idle", "busy");
     }
 
-    private static long committedOffset(Wire wire, String group) throws IOException {
-        var topics = List.of(Map.of("name", "ordered", "partitionIndexes", List.of(0)));
-        var request = new Request("OffsetFetch", 7, Map.of("groupId", group, "topics", topics));
-        return call(wire, request).findPath("committedOffset").asLong();
+    private static long committedOffset(RawClient client, String group) throws IOException {
+        return client.call(Requests.offsetFetch(group, "ordered"))
+                .findPath("committedOffset")
+                .asLong();
     }
 
     private static Request commit(String group, long offset) {
-        var partitions = List.of(Map.of("partitionIndex", 0, "committedOffset", offset));
-        var topics = List.of(Map.of("name", "ordered", "partitions", partitions));
-        return new Request("OffsetCommit", 8, Map.of("groupId", group, "topics", topics));
-    }
-
-    private static Request produce() {
-        var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
-        var partitions = List.of(Map.of("index", 0, "records", Utils.toArray(batch.buffer())));
-        var topics = List.of(Map.of("name", "ordered", "partitionData", partitions));
-        return new Request(
-                "Produce",
-                9,
-                Map.of("acks", -1, "timeoutMs", TIMEOUT.toMillis(), "topicData", topics));
-    }
-
-    private static Request endOffset() {
-        var partitions = List.of(Map.of("partitionIndex", 0, "timestamp", -1));
-        var topics = List.of(Map.of("name", "ordered", "partitions", partitions));
-        return new Request("ListOffsets", 7, Map.of("replicaId", -1, "topics", topics));
-    }
-
-    private static Request fetch(String topic, long offset, int minBytes) {
-        var partitions =
-                List.of(
-                        Map.of(
-                                "partition",
-                                0,
-                                "fetchOffset",
-                                offset,
-                                "partitionMaxBytes",
-                                1 << 20));
-        var topics = List.of(Map.of("topic", topic, "partitions", partitions));
-        return new Request(
-                "Fetch",
-                12,
-                Map.of("maxWaitMs", FETCH_WAIT_MS, "minBytes", minBytes, "topics", topics));
-    }
-
-    private static void awaitSuccess(Wire wire, Request request) {
-        Await.within(TIMEOUT).until(request.toString(), () -> call(wire, request), Side::succeeded);
-    }
-
-    private static JsonNode call(Wire wire, Request request) throws IOException {
-        send(wire, List.of(request));
-        return receive(wire, request);
-    }
-
-    private static void send(Wire wire, List<Request> requests) throws IOException {
-        for (Request request : requests) {
-            wire.send(
-                    MessageCodec.REFERENCE.frame(
-                            request.api(), request.version(), request.fields()));
-        }
-    }
-
-    private static JsonNode receive(Wire wire, Request request) throws IOException {
-        if (wire.receive(TIMEOUT) instanceof Wire.Result.Response(ByteBuffer bytes)) {
-            return MessageCodec.REFERENCE.response(request.api(), request.version(), bytes);
-        }
-        throw new AssertionError("No response to " + request);
+        return Requests.commit(group, "ordered", offset);
     }
 }

@@ -41,7 +41,7 @@ final class Side implements AutoCloseable {
                     Errors.NOT_COORDINATOR,
                     Errors.CONCURRENT_TRANSACTIONS);
 
-    private static final Shape SHAPE =
+    static final Shape SHAPE =
             new Shape(List.of(Shape.Role.COMBINED, Shape.Role.BROKER), Shape.Voters.STATIC);
 
     private final Node.Kind kind;

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.RequestHeaderData;
 import org.jspecify.annotations.Nullable;
 
 /// Writes requests and reads responses as the schemas of a Kafka release define them. Unlike
@@ -47,15 +48,24 @@ public final class MessageCodec {
     /// @param fields numbers, booleans, strings (also for UUIDs), byte arrays, lists, and maps for
     ///   structs; an absent field has its default, or else is null where that is allowed
     public byte[] frame(String api, int version, Map<String, ?> fields) throws IOException {
+        return frame(api, version, fields, null);
+    }
+
+    /// Like [#frame(String, int, Map)], with a client ID.
+    public byte[] frame(String api, int version, Map<String, ?> fields, @Nullable String clientId)
+            throws IOException {
         MessageSchema schema = schema(api + "Request");
         MessageLayout layout = schema.layout(version);
         var body = new ByteArrayOutputStream();
         new Writer(layout, new DataOutputStream(body)).struct(schema.json(), fields);
-        byte[] header =
-                layout.isFlexible()
-                        ? Wire.headerWithTags(schema.apiKey(), version, new byte[1])
-                        : Wire.header(schema.apiKey(), version);
-        return Wire.frame(header, body.toByteArray());
+        var header =
+                new RequestHeaderData()
+                        .setRequestApiKey((short) schema.apiKey())
+                        .setRequestApiVersion((short) version)
+                        .setCorrelationId(Wire.CORRELATION_ID)
+                        .setClientId(clientId);
+        short headerVersion = (short) (layout.isFlexible() ? 2 : 1);
+        return Wire.frame(Wire.written(header, headerVersion), body.toByteArray());
     }
 
     /// Parses a response that starts with its header. Unknown tagged fields are skipped.
