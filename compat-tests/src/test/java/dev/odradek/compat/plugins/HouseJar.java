@@ -15,15 +15,16 @@ import org.example.HouseAgent;
 import org.example.HouseCatalog;
 import org.example.HouseLedger;
 import org.example.HouseMetrics;
+import org.example.HouseQuotas;
 import org.example.HouseRules;
 import org.example.HouseSecurity;
 import org.example.Knock;
 
 /// Packages the plug-ins in `org.example` as a jar, as a user would deploy them.
-final class HouseJar {
+public final class HouseJar {
     private HouseJar() {}
 
-    static Path make(Path file) throws IOException {
+    public static Path make(Path file) throws IOException {
         return make(file, HouseAgent.class);
     }
 
@@ -35,6 +36,7 @@ final class HouseJar {
                                 HouseAgent.class,
                                 HouseCatalog.class,
                                 HouseLedger.class,
+                                HouseQuotas.class,
                                 HouseRules.class,
                                 HouseMetrics.class,
                                 HouseSecurity.class,
