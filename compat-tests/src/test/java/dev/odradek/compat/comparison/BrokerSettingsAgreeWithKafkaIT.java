@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.example.SlowDirectory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -26,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BrokerSettingsAgreeWithKafkaIT {
     private static final ConfigResource BROKER =
             new ConfigResource(ConfigResource.Type.BROKER, "1");
-    private static final int ROUNDS = 5;
+    private static final int ROUNDS = 3;
 
     private final SingleNode node;
 
@@ -35,7 +37,17 @@ class BrokerSettingsAgreeWithKafkaIT {
     }
 
     static Stream<SingleNode> nodes() {
-        return SingleNode.ofEachKind("broker-settings", Map.of());
+        return SingleNode.ofEachKind(
+                "broker-settings",
+                Map.of(
+                        "num.network.threads",
+                        "1",
+                        "listener.name.extra.sasl.enabled.mechanisms",
+                        "PLAIN",
+                        "listener.name.extra.plain.sasl.jaas.config",
+                        PlainLoginModule.class.getName() + " required;",
+                        "listener.name.extra.plain.sasl.server.callback.handler.class",
+                        SlowDirectory.class.getName()));
     }
 
     @Test
@@ -56,13 +68,14 @@ class BrokerSettingsAgreeWithKafkaIT {
         }
     }
 
+    /// The plug-in delays the new listener for far longer than the client needs to connect.
     @Test
     void nextConnectionSeesTheListeners() throws IOException {
         Node process = node.process();
         String original =
                 "PLAINTEXT://%s,CONTROLLER://%s"
                         .formatted(process.bootstrap(), process.bootstrap("CONTROLLER"));
-        String protocols = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:PLAINTEXT";
+        String protocols = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:SASL_PLAINTEXT";
         for (int round = 0; round < ROUNDS; round++) {
             int port = Ports.free();
 

@@ -95,13 +95,9 @@ class SegmentReadsAgreeWithKafkaIT {
             List<Entry> written = create("again", generation);
 
             assertThat(readAll("again")).isEqualTo(written);
+            awaitDeletedFilesClosed("again");
 
-            // The first segment is then open, and the next generation begins with its path.
-            try (var client = new RawClient(node.process())) {
-                for (int i = 0; i < RECORDS; i++) {
-                    client.call(Requests.fetch("again", 0, 1));
-                }
-            }
+            keepFirstSegmentOpen("again");
             node.topics().delete("again");
         }
     }
@@ -142,9 +138,11 @@ class SegmentReadsAgreeWithKafkaIT {
         var written = new ArrayList<>(create("retained", "first"));
         assertThat(readAll("retained")).isEqualTo(written);
 
+        keepFirstSegmentOpen("retained");
         int withinSegment = 2 * RECORDS_PER_SEGMENT + 1;
         node.topics().deleteRecords("retained", 0, withinSegment);
         assertThat(readAll("retained")).isEqualTo(written.subList(withinSegment, RECORDS));
+        awaitDeletedFilesClosed("retained");
 
         written.addAll(write("retained", "second", IntStream.range(0, RECORDS)));
         node.topics().set("retained", "retention.bytes", Integer.toString(RECORDS * VALUE_BYTES));
@@ -152,7 +150,6 @@ class SegmentReadsAgreeWithKafkaIT {
                 "retention", () -> node.topics().start("retained", 0), start -> start == RECORDS);
 
         assertThat(readAll("retained")).isEqualTo(written.subList(RECORDS, written.size()));
-        awaitDeletedFilesClosed("retained");
     }
 
     @Test
@@ -250,6 +247,15 @@ class SegmentReadsAgreeWithKafkaIT {
         return read;
     }
 
+    /// The cache favors the files that are read most often.
+    private void keepFirstSegmentOpen(String topic) throws IOException {
+        try (var client = new RawClient(node.process())) {
+            for (int i = 0; i < RECORDS; i++) {
+                client.call(Requests.fetch(topic, 0, 1));
+            }
+        }
+    }
+
     private Path directory(String topic) {
         return node.process().dataDirectory().resolve(topic + "-0");
     }
@@ -269,13 +275,13 @@ class SegmentReadsAgreeWithKafkaIT {
         WAIT.until(
                 "no deleted file is open",
                 () -> openFiles(topic),
-                open -> open.stream().noneMatch(file -> file.contains("deleted")));
+                open -> open.stream().noneMatch(file -> file.contains("delete")));
     }
 
     private List<String> openFiles(String topic) {
         // A descriptor may be closed while it is listed.
         return shell("readlink /proc/$pid/fd/* || true")
-                .filter(file -> file.contains("/" + topic + "-0/"))
+                .filter(file -> file.contains("/" + topic + "-0"))
                 .toList();
     }
 

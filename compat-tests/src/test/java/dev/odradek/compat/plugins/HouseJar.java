@@ -19,6 +19,7 @@ import org.example.HouseQuotas;
 import org.example.HouseRules;
 import org.example.HouseSecurity;
 import org.example.Knock;
+import org.example.SlowDirectory;
 
 /// Packages the plug-ins in `org.example` as a jar, as a user would deploy them.
 public final class HouseJar {
@@ -40,7 +41,8 @@ public final class HouseJar {
                                 HouseRules.class,
                                 HouseMetrics.class,
                                 HouseSecurity.class,
-                                Knock.class));
+                                Knock.class,
+                                SlowDirectory.class));
         for (Class<?> outer : List.copyOf(types)) {
             types.addAll(List.of(outer.getDeclaredClasses()));
         }
