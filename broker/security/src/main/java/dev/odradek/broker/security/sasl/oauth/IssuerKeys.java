@@ -8,9 +8,10 @@ import dev.odradek.broker.config.setting.InvalidSettingException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.security.Key;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Objects;
+import java.util.Set;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.VerificationJwkSelector;
@@ -33,9 +34,12 @@ final class IssuerKeys implements VerificationKeyResolver {
     private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
-    /// The minimum interval between refreshes that are triggered by an unknown key ID. The limit is
-    /// needed because any client can send a token with an unknown key ID.
-    private static final long MIN_REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /// The period in which each unknown key ID triggers at most one refresh. A client that still
+    /// uses a retired key therefore does not delay the refresh for a new key.
+    private static final long EARLY_REFRESH_PERIOD_MS = 10_000;
+
+    /// The limit for each period, because any client can send tokens with unknown key IDs.
+    private static final int EARLY_REFRESHES_MAX = 4;
 
     private static final int FIRST_READ_ATTEMPTS = 4;
 
@@ -44,8 +48,12 @@ final class IssuerKeys implements VerificationKeyResolver {
     private final Clock clock;
     private final long refreshMs;
     private final ExponentialBackoff backoff;
-    private final AtomicLong nextEarlyRefreshNanos;
     private volatile KeySet last;
+
+    // Guarded by this.
+
+    private final Set<String> unknownKeyIds = new HashSet<>();
+    private long periodStartMs;
 
     private record KeySet(List<JsonWebKey> keys, String text) {}
 
@@ -68,7 +76,7 @@ final class IssuerKeys implements VerificationKeyResolver {
         this.clock = clock;
         this.refreshMs = refreshMs;
         this.backoff = backoff;
-        this.nextEarlyRefreshNanos = new AtomicLong(clock.nanoTime());
+        this.periodStartMs = clock.monotonicMs();
         try {
             this.last = firstRead();
         } catch (IOException | IllegalArgumentException e) {
@@ -95,7 +103,7 @@ final class IssuerKeys implements VerificationKeyResolver {
             throw new UnresolvableKeyException(e.getMessage(), e);
         }
         if (key == null) {
-            refreshEarly();
+            refreshEarly(Objects.toString(token.getKeyIdHeaderValue(), ""));
             throw new UnresolvableKeyException(
                     "the issuer has no signing key with id %s for algorithm %s"
                             .formatted(
@@ -119,12 +127,8 @@ final class IssuerKeys implements VerificationKeyResolver {
     }
 
     /// Refreshes the keys early, because the issuer may have rotated them.
-    private void refreshEarly() {
-        long now = clock.nanoTime();
-        long next = nextEarlyRefreshNanos.get();
-        if (!source.isFile()
-                && now - next >= 0
-                && nextEarlyRefreshNanos.compareAndSet(next, now + MIN_REFRESH_INTERVAL_NANOS)) {
+    private void refreshEarly(String keyId) {
+        if (!source.isFile() && admitEarlyRefresh(keyId)) {
             queue.offer(() -> {
                 try {
                     last = read();
@@ -133,6 +137,15 @@ final class IssuerKeys implements VerificationKeyResolver {
                 }
             });
         }
+    }
+
+    private synchronized boolean admitEarlyRefresh(String keyId) {
+        long nowMs = clock.monotonicMs();
+        if (nowMs - periodStartMs >= EARLY_REFRESH_PERIOD_MS) {
+            periodStartMs = nowMs;
+            unknownKeyIds.clear();
+        }
+        return unknownKeyIds.size() < EARLY_REFRESHES_MAX && unknownKeyIds.add(keyId);
     }
 
     private void refresh() {

@@ -8,6 +8,7 @@ import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.oauth.TokenProvider.Response;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +33,12 @@ class IssuerSettingsTest {
     private final Map<String, String> settings = new HashMap<>();
     private final List<Long> requestsMs = new CopyOnWriteArrayList<>();
     private volatile boolean isDown;
-    private PublicJsonWebKey key;
+    private volatile PublicJsonWebKey key;
     private TokenProvider issuer;
 
     @BeforeEach
     void startIssuer() throws JoseException {
-        key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        rotateKey("first");
         issuer =
                 new TokenProvider(_ -> {
                     requestsMs.add(clock.wallMs() - SimClock.WALL_START_MS);
@@ -46,6 +47,14 @@ class IssuerSettingsTest {
                             : new Response(200, new JsonWebKeySet(key).toJson());
                 });
         useKeysAt(issuer.url());
+    }
+
+    /// Replaces the issuer's key, and returns a token that is signed with the new one.
+    private String rotateKey(String id) throws JoseException {
+        PublicJsonWebKey next = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        next.setKeyId(id);
+        key = next;
+        return token("'sub':'a'");
     }
 
     private void useKeysAt(String url) {
@@ -75,6 +84,7 @@ class IssuerSettingsTest {
     private String token(String claims) throws JoseException {
         var token = new JsonWebSignature();
         token.setAlgorithmHeaderValue("ES256");
+        token.setKeyIdHeaderValue(key.getKeyId());
         token.setPayload(
                 "{\"iat\":%d,\"exp\":%d,%s}".formatted(NOW - 1, NOW, claims.replace('\'', '"')));
         token.setKey(key.getPrivateKey());
@@ -92,6 +102,60 @@ class IssuerSettingsTest {
         tasks.runForMs(15_000);
 
         assertThat(requestsMs).containsExactly(0L, 10_000L, 10_500L, 11_500L, 13_000L, 14_500L);
+    }
+
+    /// Validates a token, and completes the refresh that it may trigger.
+    private boolean accepts(TokenValidator validator, String token) {
+        try {
+            validator.validate(token, NOW * 1000);
+            return true;
+        } catch (InvalidTokenException _) {
+            tasks.runDue();
+            return false;
+        }
+    }
+
+    private void assertAgreesWithFreshKeys(TokenValidator kept, String retired, String current) {
+        TokenValidator fresh = validator();
+        assertThat(accepts(kept, current)).isEqualTo(accepts(fresh, current)).isTrue();
+        assertThat(accepts(kept, retired)).isEqualTo(accepts(fresh, retired)).isFalse();
+    }
+
+    /// The token with the retired key triggers a refresh just before the second rotation.
+    @Test
+    void agreesWithFreshKeysAfterTheIntervalOrOneRejection() throws Exception {
+        settings.put("sasl.oauthbearer.jwks.endpoint.refresh.ms", "60000");
+        TokenValidator kept = validator();
+        String first = token("'sub':'a'");
+
+        String second = rotateKey("second");
+        tasks.runForMs(60_000);
+        assertAgreesWithFreshKeys(kept, first, second);
+
+        String third = rotateKey("third");
+        accepts(kept, third);
+        assertAgreesWithFreshKeys(kept, second, third);
+    }
+
+    @Test
+    void limitsRefreshesForUnknownKeys() throws Exception {
+        var unknown = new ArrayList<String>();
+        for (int i = 0; i < 5; i++) {
+            unknown.add(rotateKey("retired" + i));
+        }
+        rotateKey("current");
+        TokenValidator validator = validator();
+        requestsMs.clear();
+
+        accepts(validator, unknown.getFirst());
+        accepts(validator, unknown.getFirst());
+        assertThat(requestsMs).hasSize(1);
+        unknown.forEach(token -> accepts(validator, token));
+        assertThat(requestsMs).hasSize(4);
+
+        tasks.runForMs(10_000);
+        accepts(validator, unknown.getFirst());
+        assertThat(requestsMs).hasSize(5);
     }
 
     @Test
