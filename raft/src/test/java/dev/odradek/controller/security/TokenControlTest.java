@@ -7,6 +7,7 @@ import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.TokenSettings;
+import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.DelegationToken;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.TokenSecret;
@@ -22,9 +23,13 @@ import dev.odradek.wire.message.ExpireDelegationTokenRequest;
 import dev.odradek.wire.message.ExpireDelegationTokenResponse;
 import dev.odradek.wire.message.RenewDelegationTokenRequest;
 import dev.odradek.wire.message.RenewDelegationTokenResponse;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -244,6 +249,34 @@ class TokenControlTest {
         assertThat(renew(ANN, second.hmac(), -1).errorCode()).isZero();
         assertThat(renew(ANN, first.hmac(), -1).errorCode())
                 .isEqualTo(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code());
+    }
+
+    /// The images come in any order, because a controller discards its uncommitted changes when it
+    /// loses leadership.
+    @Test
+    void indexFindsTheSameTokenAsAScan() {
+        var random = new SplittableRandom(1);
+        var hmacs = new ArrayList<byte[]>();
+        var images = new ArrayList<ClusterImage>();
+        for (int i = 0; i < 8; i++) {
+            hmacs.add(create(-1).hmac());
+            images.add(cluster.image());
+            expire(ANN, hmacs.get(random.nextInt(hmacs.size())), i % 2 == 0 ? -1 : 100 + i);
+            images.add(cluster.image());
+        }
+        TokenSecret secret = Objects.requireNonNull(TestCluster.TOKENS.secret());
+        var index = new TokenIndex(secret);
+        for (int step = 0; step < 300; step++) {
+            ClusterImage image = images.get(random.nextInt(images.size()));
+            byte[] hmac = hmacs.get(random.nextInt(hmacs.size()));
+            Optional<DelegationToken> scanned =
+                    image.tokens().entrySet().stream()
+                            .filter(each -> Arrays.equals(secret.hmac(each.getKey()), hmac))
+                            .map(Map.Entry::getValue)
+                            .findAny();
+
+            assertThat(Optional.ofNullable(index.find(image, hmac))).isEqualTo(scanned);
+        }
     }
 
     @Test

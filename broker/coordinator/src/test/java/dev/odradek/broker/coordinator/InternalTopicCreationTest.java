@@ -106,6 +106,35 @@ class InternalTopicCreationTest {
                 .containsExactly("a");
     }
 
+    /// The model is Kafka's rule: a heartbeat requests the topic, unless a request is in flight or
+    /// the last one failed less than two intervals ago. In that case it reports the failure.
+    @Test
+    void requestsAndReportsAsKafkasRuleSays() {
+        var random = new Random(1);
+        boolean isInFlight = false;
+        long retryAtMs = clock.monotonicMs();
+        String failure = "";
+        for (int step = 0; step < 200; step++) {
+            tasks.runForMs(random.nextInt(3) * (HEARTBEAT_MS / 2L));
+            if (isInFlight && random.nextBoolean()) {
+                isInFlight = false;
+                boolean fails = random.nextBoolean();
+                failure = "failure " + step;
+                retryAtMs = clock.monotonicMs() + (fails ? 2 * HEARTBEAT_MS : 0);
+                respond(fails ? ErrorCode.POLICY_VIOLATION : ErrorCode.NONE, failure);
+            }
+            boolean backsOff = clock.monotonicMs() < retryAtMs;
+            boolean sends = !backsOff && !isInFlight;
+            requests.clear();
+
+            assertThat(heartbeat("a"))
+                    .as("step %d", step)
+                    .isEqualTo(backsOff ? "Creation failed: a (" + failure + ")." : "");
+            assertThat(requests).as("step %d", step).hasSize(sends ? 1 : 0);
+            isInFlight |= sends;
+        }
+    }
+
     @Test
     void retriesAfterControllerCallThrows() {
         isBroken = true;

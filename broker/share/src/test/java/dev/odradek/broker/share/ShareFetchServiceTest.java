@@ -630,6 +630,26 @@ class ShareFetchServiceTest {
                 .containsExactly("2-2/1");
     }
 
+    /// Kafka also discards a share-partition when the group's last session disconnects.
+    @Test
+    void newMemberSeesResetThatFollowsTheLoadForADepartedMember() {
+        append(batch("a", "b", "c"));
+        states.initialize(0, 0);
+        states.delayReadResponses(held::add);
+        ShareMember departed = member("m1");
+        departed.fetch(fetchRequest(10, 500));
+        tasks.runDue();
+        departed.disconnect();
+        tasks.runDue();
+        states.initialize(1, 2);
+        var fetch = member("m2").fetch(fetchRequest(10, 500));
+        tasks.runDue();
+
+        releaseResponses();
+
+        assertThat(acquired(fetch.response())).containsExactly("2-2/1");
+    }
+
     @Test
     void continuingSessionSeesResetOfIdlePartition() {
         append(batch("a", "b"));

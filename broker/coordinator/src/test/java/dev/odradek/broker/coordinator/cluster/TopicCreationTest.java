@@ -21,6 +21,7 @@ import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopicConfig;
 import dev.odradek.wire.message.CreateTopicsResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -76,6 +77,40 @@ class TopicCreationTest {
         callbacks.getFirst().accept(new CreateTopicsResponse().topics(List.of(rejected)));
         creation.create(client, Set.of("a"));
         assertThat(requests).hasSize(2);
+    }
+
+    /// Each round starts without topics, and its controller rejects one of them.
+    @Test
+    void createsTheSameTopicsAsOneRequestForEachDemand() {
+        var random = new Random(1);
+        List<String> names = List.of("a", "b", "c", OFFSETS);
+        for (int round = 0; round < 50; round++) {
+            String rejected = names.get(random.nextInt(names.size()));
+            var expected = new HashSet<String>();
+            var created = new HashSet<String>();
+            for (int step = 0; step < 8 || !requests.isEmpty(); step++) {
+                if (step < 8 && (requests.isEmpty() || random.nextBoolean())) {
+                    String name = names.get(random.nextInt(names.size()));
+                    creation.create(client, Set.of(name));
+                    expected.add(name);
+                } else {
+                    respond(random.nextInt(requests.size()), rejected, created);
+                }
+            }
+            expected.remove(rejected);
+            assertThat(created).as("round %d", round).isEqualTo(expected);
+        }
+    }
+
+    private void respond(int index, String rejected, Set<String> created) {
+        String name = requests.remove(index).topics().getFirst().name();
+        var result = new CreateTopicsResponse.CreatableTopicResult().name(name);
+        if (name.equals(rejected)) {
+            result.errorCode(ErrorCode.POLICY_VIOLATION.code());
+        } else if (!created.add(name)) {
+            result.errorCode(ErrorCode.TOPIC_ALREADY_EXISTS.code());
+        }
+        callbacks.remove(index).accept(new CreateTopicsResponse().topics(List.of(result)));
     }
 
     @Test

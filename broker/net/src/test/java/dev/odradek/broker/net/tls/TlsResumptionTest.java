@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.security.tls.TestAuthority;
+import java.io.IOException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -11,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import javax.net.ssl.ManagerFactoryParameters;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactorySpi;
 import org.junit.jupiter.api.Test;
@@ -22,18 +25,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ParameterizedClass
 @CsvSource({"TLSv1.2, false", "TLSv1.3, false", "TLSv1.3, true"})
 class TlsResumptionTest {
+    private static final String REJECTED = "rejected";
+
     private final TestAuthority authority = new TestAuthority("CN=Authority");
     private final Map<String, String> settings =
             TlsTestServer.settings(authority.issue("CN=node"), authority.pem(), "required");
+    private final TestAuthority.Issued certificate = authority.issue("CN=alice");
+    private final Consumer<SSLParameters> offer;
     private final TlsTestClient alice;
 
     TlsResumptionTest(String protocol, boolean forBoringSsl) throws Exception {
         String[] schemes = forBoringSsl ? TlsParity.BORING_SSL_SCHEMES.split(",") : null;
-        alice =
-                new TlsTestClient(
-                        authority.issue("CN=alice"),
-                        TlsParity.protocol(protocol)
-                                .andThen(each -> each.setSignatureSchemes(schemes)));
+        offer = TlsParity.protocol(protocol).andThen(each -> each.setSignatureSchemes(schemes));
+        alice = new TlsTestClient(certificate, offer);
     }
 
     private static final class ShiftedClock implements Clock {
@@ -51,9 +55,20 @@ class TlsResumptionTest {
     }
 
     private void assertResumes(TlsTestServer server) throws Exception {
-        assertThat(alice.isServed(server.port())).isTrue();
-        assertThat(alice.isServed(server.port())).isTrue();
+        String afterFullHandshake = outcome(alice, server);
+        assertThat(outcome(alice, server)).isEqualTo(afterFullHandshake).isNotEqualTo(REJECTED);
         assertThat(alice.fullHandshakes()).isEqualTo(1);
+    }
+
+    private void assertRejectedLikeAFullHandshake(TlsTestServer server) throws Exception {
+        assertThat(outcome(alice, server))
+                .isEqualTo(outcome(new TlsTestClient(certificate, offer), server))
+                .isEqualTo(REJECTED);
+    }
+
+    /// Connects, and returns the identity that the server sees.
+    private static String outcome(TlsTestClient client, TlsTestServer server) throws IOException {
+        return client.isServed(server.port()) ? server.peer() : REJECTED;
     }
 
     @Test
@@ -77,7 +92,7 @@ class TlsResumptionTest {
 
             server.set("ssl.truststore.certificates", new TestAuthority("CN=Other").pem());
 
-            assertThat(alice.isServed(server.port())).isFalse();
+            assertRejectedLikeAFullHandshake(server);
         }
     }
 
@@ -90,7 +105,7 @@ class TlsResumptionTest {
 
             server.set("listener.name.ssl.ssl.client.auth", "required");
 
-            assertThat(alice.isServed(server.port())).isFalse();
+            assertRejectedLikeAFullHandshake(server);
         }
     }
 

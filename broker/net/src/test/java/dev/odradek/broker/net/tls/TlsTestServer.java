@@ -1,5 +1,7 @@
 package dev.odradek.broker.net.tls;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.PeerEvents;
@@ -29,6 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /// A node with one TLS listener, which can also connect to other nodes.
 final class TlsTestServer implements AutoCloseable {
@@ -44,6 +49,7 @@ final class TlsTestServer implements AutoCloseable {
     private final TlsEngines engines;
     private final TestNode node;
     private volatile boolean usedBoringSsl;
+    private volatile String peer = "";
 
     TlsTestServer(Map<String, String> ssl) {
         this(ssl, Clock.system());
@@ -78,6 +84,7 @@ final class TlsTestServer implements AutoCloseable {
                                 (context, _, reply) -> {
                                     usedBoringSsl =
                                             context.connection().tls() instanceof OpenSslSession;
+                                    peer = subject(context.connection().tls());
                                     reply.send(new MetadataResponse());
                                 }));
     }
@@ -112,6 +119,19 @@ final class TlsTestServer implements AutoCloseable {
     /// Whether the last request arrived through BoringSSL.
     boolean usedBoringSsl() {
         return usedBoringSsl;
+    }
+
+    /// Returns the subject of the certificate behind the last request, or an empty string.
+    String peer() {
+        return peer;
+    }
+
+    private static String subject(@Nullable SSLSession session) {
+        try {
+            return requireNonNull(session).getPeerPrincipal().getName();
+        } catch (SSLPeerUnverifiedException _) {
+            return "";
+        }
     }
 
     /// Changes a setting at run time.
