@@ -2,14 +2,20 @@ package dev.odradek.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.disk.DiskThresholds;
+import dev.odradek.base.task.TaskQueue;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimDisk;
+import dev.odradek.sim.SimMachine;
+import dev.odradek.sim.SimNetwork;
+import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.SimTasks;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -37,6 +43,33 @@ final class DirectorySpaceTest {
 
         disk.volumeOf(PATH).addForeignBytes(400);
         assertThat(space.get()).isEqualTo(new DiskSpace(1_000, 600));
+    }
+
+    @Test
+    void returnsThePreviousResultOnlyWhileTheDiskStalls() {
+        var random = new SplittableRandom(1);
+        var tasks = new SimTasks(clock, random.split());
+        var network = new SimNetwork(tasks, random.split());
+        var machine = new SimMachine(tasks, network, "node", random, MetadataOrder.JOURNALLED);
+        SimProcess process = machine.start();
+        var measured = new DirectorySpace(clock, machine.disk().mount(), process, PATH);
+        TaskQueue caller = process.queue("caller", 1);
+        var usableBytes = new ArrayList<Long>();
+        machine.disk().capacityBytes(1_000);
+
+        for (boolean stalls : List.of(false, true, true, false, false)) {
+            if (stalls) {
+                machine.device(PATH).stall();
+            } else {
+                machine.device(PATH).resume();
+            }
+            tasks.runDue();
+            machine.disk().volumeOf(PATH).addForeignBytes(100);
+            caller.execute(() -> usableBytes.add(measured.get().usableBytes()));
+            tasks.runForMs(2 * DiskThresholds.CALLER_WAIT_MS);
+        }
+
+        assertThat(usableBytes).containsExactly(900L, 900L, 900L, 600L, 500L);
     }
 
     @Test

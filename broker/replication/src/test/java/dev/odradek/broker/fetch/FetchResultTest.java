@@ -27,7 +27,9 @@ import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -65,6 +67,45 @@ class FetchResultTest {
 
         assertThat(node.partitionsWithRecords())
                 .isEqualTo(hasLast ? List.of(0, others + 1) : List.of(0));
+    }
+
+    /// Each partition has one batch. The consumer names a partition again only after receiving it.
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void sessionReturnsLaterWhatASearchOfAllPartitionsWouldAdd(long seed) {
+        int[] valueSizes = new Random(seed).ints(50, 1, 1_000).toArray();
+        IntStream.of(valueSizes).forEach(node::add);
+        int bytesMax = 1_500;
+        var pending = new ArrayList<>(IntStream.range(0, valueSizes.length).boxed().toList());
+        FetchRequest request = request(IntStream.range(0, valueSizes.length).toArray());
+        int postponed = 0;
+
+        for (int epoch = 0; !pending.isEmpty(); epoch++) {
+            List<Integer> fitting = new ArrayList<>();
+            int remainingBytes = bytesMax;
+            for (int index : pending) {
+                if (batchBytes(valueSizes[index]) <= remainingBytes) {
+                    remainingBytes -= batchBytes(valueSizes[index]);
+                    fitting.add(index);
+                }
+            }
+
+            node.fetch(request.sessionEpoch(epoch).maxBytes(bytesMax).maxWaitMs(0));
+
+            List<Integer> received = node.partitionsWithRecords();
+            assertThat(received)
+                    .isEqualTo(
+                            fitting.stream()
+                                    .filter(each ->
+                                            pending.indexOf(each) - fitting.indexOf(each) < 4)
+                                    .toList());
+            postponed += fitting.size() - received.size();
+            pending.removeAll(received);
+            request = request(received.stream().mapToInt(Integer::intValue).toArray());
+            request.sessionId(node.responses.getLast().sessionId());
+            request.topics().getFirst().partitions().forEach(each -> each.fetchOffset(1));
+        }
+        assertThat(postponed).isPositive();
     }
 
     @Test

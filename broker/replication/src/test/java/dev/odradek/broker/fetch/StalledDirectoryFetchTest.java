@@ -169,6 +169,24 @@ class StalledDirectoryFetchTest {
     }
 
     @Test
+    void sessionReturnsTheSkippedPartitionsWhenTheDirectoryHasRecovered() {
+        tasks.runForMs(2000);
+        submit(request(all(), 0).sessionEpoch(0));
+        tasks.runDue();
+        int session = responses.getFirst().sessionId();
+        List<Integer> received = partitionsWithRecords();
+        assertThat(received).isEqualTo(healthy());
+
+        pool.unblock();
+        tasks.runDue();
+        submit(request(healthy(), 1).sessionId(session).sessionEpoch(1));
+        tasks.runDue();
+        received.addAll(partitionsWithRecords());
+
+        assertThat(received).containsExactlyInAnyOrderElementsOf(all());
+    }
+
+    @Test
     void pipelinedAcknowledgementDoesNotWaitForAnEarlierRead() {
         int index = healthy().getFirst();
         for (int each : List.of(0, index)) {
@@ -229,14 +247,20 @@ class StalledDirectoryFetchTest {
     }
 
     private void fetch(List<Integer> indexes) {
+        submit(request(indexes, 0).sessionEpoch(-1));
+    }
+
+    private static FetchRequest request(List<Integer> indexes, long offset) {
         var topic = new FetchRequest.FetchTopic().topic(TOPIC);
         for (int index : indexes) {
             topic.partitions()
-                    .add(new FetchRequest.FetchPartition().partition(index).partitionMaxBytes(999));
+                    .add(
+                            new FetchRequest.FetchPartition()
+                                    .partition(index)
+                                    .fetchOffset(offset)
+                                    .partitionMaxBytes(999));
         }
-        var request = new FetchRequest().minBytes(1).maxWaitMs(MAX_WAIT_MS).sessionEpoch(-1);
-        request.topics().add(topic);
-        submit(request);
+        return new FetchRequest().minBytes(1).maxWaitMs(MAX_WAIT_MS).topics(List.of(topic));
     }
 
     private void submit(FetchRequest request) {

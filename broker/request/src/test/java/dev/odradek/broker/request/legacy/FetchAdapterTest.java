@@ -31,11 +31,13 @@ import dev.odradek.broker.partition.RemoteRead;
 import dev.odradek.broker.partition.RemoteRecords;
 import dev.odradek.broker.partition.RemoteWait;
 import dev.odradek.broker.partition.ReplicationThrottle;
+import dev.odradek.broker.partition.StandaloneBroker;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.broker.request.log.FetchHandler;
+import dev.odradek.log.LogConfig;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
@@ -44,6 +46,8 @@ import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.message.FetchRequest;
@@ -167,6 +171,35 @@ class FetchAdapterTest {
         assertThat(readsBatchesAt(0)).isFalse();
         partitions.getFirst().apply(TestLogs.registration(1, 1, List.of(1), List.of(1)));
         assertThat(readsBatchesAt(0)).isTrue();
+    }
+
+    /// The client stays at offset 1, and its connection has skipped the markers up to offset 4.
+    @ParameterizedTest
+    @CsvSource({"append, 1, 4", "seek, 0, 0", "truncate, 1, 2", "recreate, 1, 1"})
+    void skipsNoMessageThatANewConnectionGets(String change, long offset, long firstOffset) {
+        append(0, batch("a"));
+        appendMarkers(0, 3);
+        assertThat(readsBatchesAt(1)).isTrue();
+        assertThat(readsBatchesAt(1)).isFalse();
+
+        if (change.equals("truncate")) {
+            partitions.getFirst().log().truncateTo(2);
+            partitions.getFirst().apply(TestLogs.registration(1, 1, List.of(1), List.of(1)));
+        } else if (change.equals("recreate")) {
+            var log =
+                    logs.logs.create(
+                            new TopicPartition("recreated", 0),
+                            new Uuid(3, 4),
+                            LogConfig.defaults());
+            partitions.set(0, new Partition(StandaloneBroker.context(1, logs.clock()), log));
+            partitions.getFirst().apply(TestLogs.registration(1, 0, List.of(1), List.of(1)));
+        }
+        append(0, batch("b", "c", "d", "e", "f"));
+
+        Result resumed = fetch(3, request(MIB, offset)).first();
+        connection = connect();
+        assertThat(resumed).isEqualTo(fetch(3, request(MIB, offset)).first());
+        assertThat(resumed.offsets()).startsWith(firstOffset);
     }
 
     @Test

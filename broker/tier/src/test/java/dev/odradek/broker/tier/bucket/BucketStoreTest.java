@@ -134,6 +134,27 @@ class BucketStoreTest {
         }
     }
 
+    /// Every copy has its own key, so a manifest decrypts only the objects that were written with
+    /// it.
+    @Test
+    void cachedManifestsReadTheCopiedBytesAndAWrongOneIsDropped() throws Exception {
+        List<String> settings = Encoding.BOTH.settings(directory);
+        BucketStore store = objects.store(settings, "chunk.size=1000");
+        try (var own = LocalSegment.create(directory, 0, 3000);
+                var foreign = LocalSegment.create(directory, 10, 4000)) {
+            store.copy(own.segment(), own);
+            objects.store(settings, "chunk.size=700").copy(foreign.segment(), foreign);
+            for (LocalSegment local : List.of(own, foreign, own, foreign)) {
+                local.assertStored(store, local.segment());
+            }
+
+            objects.store(settings, "chunk.size=700").copy(foreign.segment(), foreign);
+
+            failure(Kind.DAMAGED, () -> store.read(foreign.segment(), 0, 1, Unpooled.buffer()));
+            foreign.assertStored(store, foreign.segment());
+        }
+    }
+
     @Test
     @Timeout(60)
     void concurrentReadersShareOneDownloadOfAManifest() throws Exception {

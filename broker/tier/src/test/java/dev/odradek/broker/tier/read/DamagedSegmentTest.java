@@ -10,8 +10,10 @@ import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.BatchLayout;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -162,6 +164,45 @@ class DamagedSegmentTest extends TieredBrokerFixture {
         broker.consumer().seek(0, 40).fetch();
 
         assertThat(broker.indexRequests(IndexType.OFFSET)).isEqualTo(1);
+    }
+
+    /// The segments have the same offsets, and one of them has other indexes after a repair.
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 1_000_000})
+    void cachedIndexesGiveTheResultsOfNewDownloads(long cacheBytes) throws StoreException {
+        var cached = new RemoteIndexes(broker.store, () -> cacheBytes, null);
+        List<RemoteSegment> segments =
+                IntStream.range(0, 3).mapToObj(i -> broker.upload(i, indexed(i))).toList();
+        for (int round = 0; round < 3; round++) {
+            for (RemoteSegment each : segments) {
+                var empty = new RemoteIndexes(broker.store, () -> cacheBytes, null);
+                assertThat(search(cached, each)).isEqualTo(search(empty, each));
+            }
+            TestSegment repaired = indexed(3 + round);
+            broker.store.put(segments.getFirst(), repaired.bytes(), repaired.indexes());
+            cached.invalidate(segments.getFirst());
+        }
+    }
+
+    /// Returns a segment whose four indexes differ for each variant.
+    private static TestSegment indexed(int variant) {
+        return new TestSegment(0)
+                .batches(20, 2_000 - 100 * variant)
+                .transactional(variant)
+                .abort(variant, 20, 22)
+                .snapshot(1 + variant)
+                .index(
+                        IndexType.TIMESTAMP,
+                        ByteBuffer.allocate(12).putLong(900).putInt(1 + variant).array());
+    }
+
+    private static List<Object> search(RemoteIndexes indexes, RemoteSegment segment)
+            throws StoreException {
+        return List.of(
+                indexes.position(segment, 15),
+                indexes.offsetForTime(segment, 1_000),
+                indexes.abortedIn(segment),
+                indexes.decidedBelow(segment));
     }
 
     @Test
