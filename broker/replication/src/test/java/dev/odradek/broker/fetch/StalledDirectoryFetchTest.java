@@ -176,10 +176,13 @@ class StalledDirectoryFetchTest {
         int session = responses.getFirst().sessionId();
         List<Integer> received = partitionsWithRecords();
         assertThat(received).isEqualTo(healthy());
+        submit(request(healthy(), 1).sessionId(session).sessionEpoch(1));
+        tasks.runForMs(MAX_WAIT_MS);
+        assertThat(responses.removeFirst().responses()).isEmpty();
 
         pool.unblock();
         tasks.runDue();
-        submit(request(healthy(), 1).sessionId(session).sessionEpoch(1));
+        submit(request(List.of(), 1).sessionId(session).sessionEpoch(2));
         tasks.runDue();
         received.addAll(partitionsWithRecords());
 
