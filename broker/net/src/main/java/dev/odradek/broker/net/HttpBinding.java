@@ -7,6 +7,7 @@ import dev.odradek.broker.net.tls.TlsEngines;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,8 @@ public record HttpBinding(
                     public void run() {
                         try {
                             onBound.accept(host.serveHttp(address(name, port), tls, pages.get()));
+                        } catch (ClosedChannelException _) {
+                            // The node is shutting down.
                         } catch (IOException e) {
                             if (!hasFailed) {
                                 warn(e);

@@ -14,6 +14,7 @@ public interface HttpHost {
     ///
     /// @param tls also serves HTTPS on the port; null for plain HTTP only
     /// @return the bound port, which the system chooses if the address has port 0
+    /// @throws java.nio.channels.ClosedChannelException if the network has closed
     /// @throws IOException if the address cannot be bound
     int serveHttp(InetSocketAddress address, @Nullable TlsEngines tls, HttpPages pages)
             throws IOException;

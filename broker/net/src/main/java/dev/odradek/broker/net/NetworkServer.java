@@ -24,7 +24,6 @@ import dev.odradek.broker.net.outbound.SocketPeers;
 import dev.odradek.broker.net.response.ResponseBudget;
 import dev.odradek.broker.net.tls.TlsEngines;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.io.IOException;
@@ -64,7 +63,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     private final SlowRequestLog slow;
     private final SocketPeers peers;
     private final ListeningSockets sockets;
-    private final List<Channel> http = new CopyOnWriteArrayList<>();
+    private final HttpPorts http = new HttpPorts();
     private final List<Runnable> everySecond = new CopyOnWriteArrayList<>();
     private boolean closed;
 
@@ -236,11 +235,10 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     public int serveHttp(InetSocketAddress address, @Nullable TlsEngines tls, HttpPages pages)
             throws IOException {
         EventLoop loop = pages.isApi() ? loops.of(LoopRole.CLIENTS).getLast() : loops.control();
-        loops.use(loop);
-        Channel listening =
-                HttpListener.open(loop, loops.serverChannel(), allocator, address, tls, pages);
-        http.add(listening);
-        return ((InetSocketAddress) listening.localAddress()).getPort();
+        return http.add(() -> {
+            loops.use(loop);
+            return HttpListener.open(loop, loops.serverChannel(), allocator, address, tls, pages);
+        });
     }
 
     @Override
@@ -351,7 +349,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         }
         closed = true;
         sockets.close();
-        http.forEach(listening -> listening.close().awaitUninterruptibly());
+        http.close();
         onEachLoop(connections::stopReading);
         long untilNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMs);
         while (clock.nanoTime() - untilNanos < 0 && !allLoops(connections::isDrained)) {

@@ -1,6 +1,7 @@
 package dev.odradek.broker.net.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -337,6 +339,14 @@ class HttpListenerTest {
         } catch (SocketException _) {
             return true; // The connection was reset.
         }
+    }
+
+    @Test
+    void bindsNoPortAfterTheShutdown() {
+        node.server.close();
+
+        assertThatThrownBy(this::open).isInstanceOf(ClosedChannelException.class);
+        assertThat(isServed()).isFalse();
     }
 
     private boolean isServed() {
