@@ -232,5 +232,6 @@ public final class NodeTls implements AutoCloseable {
             certificates.close();
         }
         handshakes.forEach(WorkerPool::close);
+        engines.values().forEach(TlsEngines::release);
     }
 }

@@ -33,7 +33,7 @@ final class TlsContexts {
     /// gets a new context.
     private final @Nullable ExpiringContext<JdkEngines> jdk;
 
-    private final @Nullable BoringSsl boringSsl;
+    private @Nullable BoringSsl boringSsl;
 
     enum Role {
         SERVER,
@@ -129,10 +129,12 @@ final class TlsContexts {
         return boringSsl != null && boringSsl.profile().serves(hello) ? boringSsl() : null;
     }
 
-    /// Frees native memory once the connections that use it have closed.
+    /// Frees native memory once the connections that use it have closed. Later handshakes use the
+    /// JDK's engine.
     void release() {
         if (boringSsl != null) {
             boringSsl.context().release();
+            boringSsl = null;
         }
     }
 }

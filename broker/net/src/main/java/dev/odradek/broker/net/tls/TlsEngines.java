@@ -234,6 +234,17 @@ public final class TlsEngines {
         }
     }
 
+    /// Frees the native memory of the current certificates once their connections have closed. A
+    /// connection that still starts uses the JDK's engine.
+    public synchronized void release() {
+        if (server != null) {
+            server.release();
+        }
+        if (client != null) {
+            client.release();
+        }
+    }
+
     private void use(TlsCredentials.Use use, TlsCredentials credentials) {
         TlsContexts newServer =
                 use.serves() ? new TlsContexts(credentials, TlsContexts.Role.SERVER, clock) : null;
@@ -242,12 +253,7 @@ public final class TlsEngines {
                         ? new TlsContexts(credentials, TlsContexts.Role.CLIENT, clock)
                         : null;
         synchronized (this) {
-            if (server != null) {
-                server.release();
-            }
-            if (client != null) {
-                client.release();
-            }
+            release();
             server = newServer;
             client = newClient;
             hasFastHandshake = credentials.hasFastHandshake();

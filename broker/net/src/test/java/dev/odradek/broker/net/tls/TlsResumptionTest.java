@@ -86,6 +86,18 @@ class TlsResumptionTest {
     }
 
     @Test
+    void servesALateConnectionWithoutTheReleasedContext() throws Exception {
+        try (var server = new TlsTestServer(settings)) {
+            assertResumes(server);
+
+            server.releaseEngines();
+
+            assertThat(outcome(alice, server)).isEqualTo("CN=alice");
+            assertThat(server.usedBoringSsl()).isFalse();
+        }
+    }
+
+    @Test
     void rejectsTheClientOnceItsIssuerIsRemoved() throws Exception {
         try (var server = new TlsTestServer(settings)) {
             assertResumes(server);

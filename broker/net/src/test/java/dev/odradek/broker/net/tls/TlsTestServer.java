@@ -134,6 +134,10 @@ final class TlsTestServer implements AutoCloseable {
         }
     }
 
+    void releaseEngines() {
+        engines.release();
+    }
+
     /// Changes a setting at run time.
     void set(String name, String value) {
         settings.put(name, value);
@@ -174,5 +178,6 @@ final class TlsTestServer implements AutoCloseable {
     public void close() throws IOException {
         node.close();
         workers.close();
+        releaseEngines();
     }
 }
