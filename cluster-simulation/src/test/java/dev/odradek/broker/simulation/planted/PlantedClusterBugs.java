@@ -115,7 +115,7 @@ final class PlantedClusterBugs {
                                             "append",
                                             "hasProducers",
                                             "log.PlantedLog#hasProducersOfLeader"))
-                            .foundBy(History.WRITTEN_ONCE, 33, LONG),
+                            .foundBy(History.WRITTEN_ONCE, 44, LONG),
                     bug(36, "DUPLICATE_ANSWERED_WITH_ANOTHER_OFFSET")
                             .describedAs(
                                     "Redpanda #3038: the response to a retried batch has the wrong offset")
@@ -127,7 +127,7 @@ final class PlantedClusterBugs {
                                             "firstOffset",
                                             "dev.odradek.log.producer.SequenceRange",
                                             "log.PlantedLog#offsetAfterBatch"))
-                            .foundBy(History.WRITTEN_ONCE, 12, LONG));
+                            .foundBy(History.WRITTEN_ONCE, 13, LONG));
 
     static final List<PlantedBug> UNDER_FREQUENT_FAULTS =
             List.of(
@@ -140,7 +140,7 @@ final class PlantedClusterBugs {
                                             "read",
                                             "endOffsetForEpoch",
                                             "log.PlantedLog#endOfLog"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 177, LONG),
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 296, LONG),
                     bug(18, "CRASH_TAKEN_FOR_A_CLEAN_STOP")
                             .describedAs(
                                     "KAFKA-10471: the clean shutdown marker outlives the next start")

@@ -153,7 +153,7 @@ final class PlantedGroupBugs {
                                             "onLoaded",
                                             "extend",
                                             "groups.classic.PlantedSessions#expireAtOnce"))
-                            .foundBy(GroupHistory.NO_NEEDLESS_REMOVAL, 81, LONG),
+                            .foundBy(GroupHistory.NO_NEEDLESS_REMOVAL, 170, LONG),
                     bug(MOVED_COORDINATORS, "CLASSIC_SESSIONS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead classic members")

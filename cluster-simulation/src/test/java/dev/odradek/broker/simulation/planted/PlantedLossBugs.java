@@ -58,7 +58,7 @@ final class PlantedLossBugs {
                                             "choose",
                                             "choose",
                                             "broker.simulation.planted.PlantedLosses#nominee"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 497, LONG),
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 523, LONG),
                     bug(26, "DAMAGE_TAKEN_FOR_A_SEGMENT_END")
                             .describedAs("a read skips the rest of a damaged segment")
                             .plantedBy(

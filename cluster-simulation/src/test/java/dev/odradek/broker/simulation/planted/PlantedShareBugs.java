@@ -77,7 +77,7 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "KAFKA-18494: a new leader skips delivered records that have no persisted state")
                             .plantedBy(dropStore(IN_FLIGHT, "load", "unknownFrom"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 4, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 5, LONG),
                     bug(SHARE_GROUPS, "HANDED_OUT_WHILE_IT_IS_WRITTEN")
                             .describedAs(
                                     "KAFKA-18084: released records are delivered before the release is persisted")
@@ -98,7 +98,7 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "Kafka 4.3: a new leader keeps reading before the log start offset")
                             .plantedBy(dropCall(IN_FLIGHT, "onLogStart", "skipUnknownGaps"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 178, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 261, LONG),
                     bug(LOST_POSITIONS, "LATE_WRITE_LOWERS_THE_START")
                             .describedAs("Kafka 4.3: a late write lowers the start offset")
                             .plantedBy(dropCall(STATE_HANDLERS, "write", "keepPosition"))

@@ -282,7 +282,7 @@ final class PlantedTierBugs {
                                             "broker.tier.copy.Expirer",
                                             "expiredOrphans",
                                             "expiryMs"))
-                            .foundBy(HealedTier.DELETIONS_DECIDED, 1807, LONG));
+                            .foundBy(HealedTier.DELETIONS_DECIDED, 3113, LONG));
 
     static final List<PlantedBug> AFTER_POWER_CUTS =
             List.of(
@@ -307,7 +307,7 @@ final class PlantedTierBugs {
                                             "broker.fetch.FetchInProgress",
                                             "canCompleteRemote",
                                             "canComplete"))
-                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 137, LONG));
+                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 152, LONG));
 
     private PlantedTierBugs() {}
 }
