@@ -26,7 +26,9 @@ class ReleasedDirectoryIT {
         "9a2e8aa0, true,  false",
         "9a2e8aa0, true,  true",
         "380e5f86d, true, false",
-        "380e5f86d, true, true"
+        "380e5f86d, true, true",
+        "7460f4400, true, false",
+        "7460f4400, true, true"
     })
     void servesAllDataOfReleasedVersion(String release, boolean hasTransactions, boolean isKilled) {
         Path home = Home.released(release);

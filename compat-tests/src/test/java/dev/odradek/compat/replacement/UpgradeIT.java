@@ -58,7 +58,7 @@ class UpgradeIT {
     /// The release both leads and follows this build meanwhile. The first replicates without
     /// pipelining.
     @ParameterizedTest
-    @ValueSource(strings = {"9a2e8aa0", "380e5f86d"})
+    @ValueSource(strings = {"9a2e8aa0", "380e5f86d", "7460f4400"})
     @EnabledIfSystemProperty(named = "odradek.released", matches = ".+")
     void upgradesReleasedOdradekAndGoesBack(String release) throws InterruptedException {
         var released =

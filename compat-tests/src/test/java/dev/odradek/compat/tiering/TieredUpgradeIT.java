@@ -37,7 +37,7 @@ class TieredUpgradeIT {
     private static final long FAST = 16 << 20;
 
     @ParameterizedTest
-    @ValueSource(strings = {"9a2e8aa0", "380e5f86d"})
+    @ValueSource(strings = {"9a2e8aa0", "380e5f86d", "7460f4400"})
     void recordsAndSchemasSurviveAnUpgradeAndTheWayBack(String release)
             throws InterruptedException {
         var schemas = new RegisteredSchemas();
