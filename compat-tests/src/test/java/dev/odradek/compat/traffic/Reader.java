@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -20,25 +21,36 @@ public final class Reader implements AutoCloseable {
 
     private final String bootstrap;
     private final History history;
+    private final boolean ignoresLaterWrites;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Thread thread;
     private volatile boolean finishing;
     private volatile boolean abandoned;
 
-    private Reader(String bootstrap, History history) {
+    /// @param ignoresLaterWrites whether the logs count as ending where they ended at the start
+    private Reader(String bootstrap, History history, boolean ignoresLaterWrites) {
         this.bootstrap = bootstrap;
         this.history = history;
+        this.ignoresLaterWrites = ignoresLaterWrites;
         this.thread = Thread.ofPlatform().daemon().name("reader").start(this::run);
     }
 
     /// Starts following all partitions of `history`.
     public static Reader follow(String bootstrap, History history) {
-        return new Reader(bootstrap, history);
+        return new Reader(bootstrap, history, false);
     }
 
     /// Reads all partitions once and ends the history.
     public static void readAll(String bootstrap, History history) {
-        try (var reader = new Reader(bootstrap, history)) {
+        try (var reader = new Reader(bootstrap, history, false)) {
+            reader.finish();
+        }
+    }
+
+    /// Like [#readAll], but only up to the current end offsets. A reader never reaches the end of
+    /// logs that keep growing, because its request for the end offsets waits behind its fetch.
+    public static void readWrittenSoFar(String bootstrap, History history) {
+        try (var reader = new Reader(bootstrap, history, true)) {
             reader.finish();
         }
     }
@@ -76,7 +88,12 @@ public final class Reader implements AutoCloseable {
         try (var consumer = clients.consumer()) {
             consumer.assign(history.partitions());
             startOver(consumer, history.partitions());
-            while (!abandoned && !(finishing && isAtEnd(consumer))) {
+            BooleanSupplier isDone = () -> finishing && isAtEnd(consumer);
+            if (ignoresLaterWrites) {
+                Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
+                isDone = () -> hasReached(consumer, ends);
+            }
+            while (!abandoned && !isDone.getAsBoolean()) {
                 poll(consumer);
             }
             if (!abandoned) {
@@ -126,6 +143,11 @@ public final class Reader implements AutoCloseable {
         } catch (TimeoutException e) {
             return false;
         }
+        return hasReached(consumer, ends);
+    }
+
+    private static boolean hasReached(
+            KafkaConsumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends) {
         return ends.entrySet().stream()
                 .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
     }

@@ -185,7 +185,7 @@ public final class Traffic implements AutoCloseable {
     /// violation.
     public void checkReadableFromStart() {
         var pass = History.alongside(strands());
-        Reader.readAll(cluster.bootstrap(), pass);
+        Reader.readWrittenSoFar(cluster.bootstrap(), pass);
         assertThat(pass.violations()).as("violations seen by a read from the start").isEmpty();
         assertThat(pass.records()).isPositive();
     }
