@@ -63,7 +63,6 @@ class MarkerAppenderTest {
         loop = process.loop("loop");
         Disk disk = new WatchedDisk(machine.disk().mount(), List.of(DIRECTORY));
         var logs = new TestLogs(DIRECTORY, disk, process);
-        logs.isMonotonicTimeFrozen = true;
         partition = logs.led(0);
         offsets = logs.partition(InternalTopics.GROUP_OFFSETS, 1, LogConfig.defaults());
         StallWatchdog.start(

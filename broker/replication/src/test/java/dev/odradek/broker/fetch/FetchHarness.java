@@ -96,10 +96,6 @@ final class FetchHarness implements AutoCloseable {
         public void close() {}
     }
 
-    FetchHarness() {
-        logs.isMonotonicTimeFrozen = true;
-    }
-
     /// Adds a partition that this broker leads without an in-sync follower.
     ///
     /// @param valueSizes the size of the only value of each batch

@@ -49,10 +49,8 @@ public final class TestLogs implements AutoCloseable {
     /// The wall-clock time that [#clock] returns.
     public volatile long wallMs = 1_000;
 
-    /// Whether monotonic time is frozen, so that no write counts as slow and is offloaded to a
-    /// worker.
-    public volatile boolean isMonotonicTimeFrozen;
-
+    /// Monotonic time is frozen. Otherwise writes would count as slow on a busy machine, and move
+    /// to worker threads.
     private final Clock clock =
             new Clock() {
                 @Override
@@ -62,7 +60,7 @@ public final class TestLogs implements AutoCloseable {
 
                 @Override
                 public long nanoTime() {
-                    return isMonotonicTimeFrozen ? 0 : System.nanoTime();
+                    return 0;
                 }
             };
 
@@ -121,9 +119,7 @@ public final class TestLogs implements AutoCloseable {
     /// Like [#inMemory()], with workers that run on `tasks`.
     public static TestLogs inMemory(SimTasks tasks) {
         var disk = new SimDisk(new Random(1), new SimClock(), MetadataOrder.JOURNALLED);
-        var logs = new TestLogs(Path.of("/data"), disk.mount(), tasks);
-        logs.isMonotonicTimeFrozen = true;
-        return logs;
+        return new TestLogs(Path.of("/data"), disk.mount(), tasks);
     }
 
     /// Returns the clock of the logs. Its wall-clock time is fixed at [#wallMs].

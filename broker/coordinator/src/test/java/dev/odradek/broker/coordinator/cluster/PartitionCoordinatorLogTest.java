@@ -66,7 +66,6 @@ class PartitionCoordinatorLogTest {
         var disk = new SimDisk(new Random(1), clock, MetadataOrder.JOURNALLED);
         try (var logs =
                 new TestLogs(Path.of("/data"), disk.mount(), new SimTasks(clock, new Random(1)))) {
-            logs.isMonotonicTimeFrozen = true;
             var log = new PartitionCoordinatorLog(logs.led(0), 0, TestFeatures::latest);
             log.append(batch("a"), VerificationGuard.NONE, 0);
 

@@ -625,7 +625,6 @@ class FetchAdapterTest {
     }
 
     private FetchAdapter adapter() {
-        logs.isMonotonicTimeFrozen = true;
         PartitionLookup lookup =
                 (_, _, index, _) ->
                         index == OFFLINE

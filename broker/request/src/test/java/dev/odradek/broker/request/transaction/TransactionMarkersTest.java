@@ -106,7 +106,6 @@ class TransactionMarkersTest {
     @BeforeEach
     void open(@TempDir Path path) {
         logs = new TestLogs(path);
-        logs.isMonotonicTimeFrozen = true;
         logs.producers.change(86_400_000, true);
         partitions = new Partitions();
         led = logs.led(0);
