@@ -21,36 +21,40 @@ public final class Reader implements AutoCloseable {
 
     private final String bootstrap;
     private final History history;
-    private final boolean ignoresLaterWrites;
+    private final End end;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Thread thread;
     private volatile boolean finishing;
     private volatile boolean abandoned;
 
-    /// @param ignoresLaterWrites whether the logs count as ending where they ended at the start
-    private Reader(String bootstrap, History history, boolean ignoresLaterWrites) {
+    /// Where the reader may stop.
+    private interface End {
+        /// Called once, before the first poll.
+        BooleanSupplier isReachedBy(KafkaConsumer<byte[], byte[]> consumer);
+    }
+
+    private Reader(String bootstrap, History history, End end) {
         this.bootstrap = bootstrap;
         this.history = history;
-        this.ignoresLaterWrites = ignoresLaterWrites;
+        this.end = end;
         this.thread = Thread.ofPlatform().daemon().name("reader").start(this::run);
     }
 
     /// Starts following all partitions of `history`.
     public static Reader follow(String bootstrap, History history) {
-        return new Reader(bootstrap, history, false);
+        return new Reader(bootstrap, history, consumer -> () -> isAtEnd(consumer));
     }
 
     /// Reads all partitions once and ends the history.
     public static void readAll(String bootstrap, History history) {
-        try (var reader = new Reader(bootstrap, history, false)) {
+        try (var reader = follow(bootstrap, history)) {
             reader.finish();
         }
     }
 
-    /// Like [#readAll], but only up to the current end offsets. A reader never reaches the end of
-    /// logs that keep growing, because its request for the end offsets waits behind its fetch.
+    /// Like [#readAll], but only up to the current end offsets, for logs that keep growing.
     public static void readWrittenSoFar(String bootstrap, History history) {
-        try (var reader = new Reader(bootstrap, history, true)) {
+        try (var reader = new Reader(bootstrap, history, Reader::currentEnd)) {
             reader.finish();
         }
     }
@@ -88,12 +92,8 @@ public final class Reader implements AutoCloseable {
         try (var consumer = clients.consumer()) {
             consumer.assign(history.partitions());
             startOver(consumer, history.partitions());
-            BooleanSupplier isDone = () -> finishing && isAtEnd(consumer);
-            if (ignoresLaterWrites) {
-                Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
-                isDone = () -> hasReached(consumer, ends);
-            }
-            while (!abandoned && !isDone.getAsBoolean()) {
+            BooleanSupplier isAtEnd = end.isReachedBy(consumer);
+            while (!abandoned && !(finishing && isAtEnd.getAsBoolean())) {
                 poll(consumer);
             }
             if (!abandoned) {
@@ -120,9 +120,9 @@ public final class Reader implements AutoCloseable {
             KafkaConsumer<byte[], byte[]> consumer, Map<TopicPartition, Long> positions) {
         Map<TopicPartition, Long> ends = consumer.endOffsets(positions.keySet());
         positions.forEach((partition, position) -> {
-            long end = ends.getOrDefault(partition, 0L);
-            if (position > end) {
-                history.endsBefore(partition, position, end);
+            long endOffset = ends.getOrDefault(partition, 0L);
+            if (position > endOffset) {
+                history.endsBefore(partition, position, endOffset);
             }
         });
         startOver(consumer, positions.keySet());
@@ -134,6 +134,11 @@ public final class Reader implements AutoCloseable {
                     history.startsAt(partition, start);
                     consumer.seek(partition, start);
                 });
+    }
+
+    private static BooleanSupplier currentEnd(KafkaConsumer<byte[], byte[]> consumer) {
+        Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
+        return () -> hasReached(consumer, ends);
     }
 
     private static boolean isAtEnd(KafkaConsumer<byte[], byte[]> consumer) {
