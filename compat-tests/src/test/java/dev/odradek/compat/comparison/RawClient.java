@@ -25,7 +25,11 @@ final class RawClient implements AutoCloseable {
     }
 
     RawClient(int port, String clientId) throws IOException {
-        this.wire = new Wire(port);
+        this(new Wire(port), clientId);
+    }
+
+    RawClient(Wire wire, String clientId) {
+        this.wire = wire;
         this.clientId = clientId;
     }
 

@@ -33,6 +33,11 @@ public final class Wire implements AutoCloseable {
         socket = new Socket(InetAddress.getByName("127.0.0.1"), port, from, 0);
     }
 
+    /// Takes over a connected socket.
+    public Wire(Socket socket) {
+        this.socket = socket;
+    }
+
     /// The result of waiting for a response.
     public sealed interface Result {
         /// A response, starting with its header.
