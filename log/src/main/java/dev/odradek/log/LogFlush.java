@@ -137,7 +137,6 @@ final class LogFlush {
     // required flush has failed. Decreases only on truncation.
     private volatile long requiredOffset;
     private volatile long flushedAtMs;
-    private volatile @Nullable Runnable onRequiredFlush;
     // Set while retention has renamed segments and has not synced the directory yet.
     private volatile boolean hasUnsyncedRemovals;
 
@@ -215,11 +214,6 @@ final class LogFlush {
         return origin instanceof Origin.Loaded loaded
                 && (recoveryPoint < Math.min(loaded.endOffset(), state.end.offset())
                         || (!isDirectoryDurable() && recoveryPoint == 0));
-    }
-
-    /// Sets the listener to call, with no lock held, after each required flush succeeds or fails.
-    void onRequiredFlush(Runnable listener) {
-        onRequiredFlush = listener;
     }
 
     /// Returns the offset up to which records may count as committed: the log end offset, unless
@@ -346,10 +340,7 @@ final class LogFlush {
                 scheduler.awaitedFlush(retryMs, this::runRequiredFlush);
             }
         }
-        Runnable listener = onRequiredFlush;
-        if (listener != null) {
-            listener.run();
-        }
+        state.listeners.onRequiredFlush.run();
     }
 
     private boolean isClosed() {
@@ -660,10 +651,7 @@ final class LogFlush {
                 state.health.failed("flush up to offset " + endOffset, e);
             }
             // A full disk can fail the flush, and needs the copy of the segment most.
-            Runnable listener = state.onRoll;
-            if (listener != null) {
-                listener.run();
-            }
+            state.listeners.onRoll.run();
         });
     }
 

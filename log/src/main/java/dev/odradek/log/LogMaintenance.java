@@ -359,7 +359,8 @@ public final class LogMaintenance {
         try {
             producers.copyFrom(source.producers);
             state.epochs = source.epochs;
-            copyTieringFrom(source);
+            state.listeners = source.listeners;
+            state.tieredUpTo(source.tieredOffset);
             state.updateFirstUnstableOffset();
         } finally {
             state.lock.unlock();
@@ -374,16 +375,10 @@ public final class LogMaintenance {
         LogState source = frozen.maintenance().state;
         producers.copyVerificationsFrom(source.producers);
         state.raiseHighWatermark(source.highWatermark);
-        state.onLogStartRaised = source.onLogStartRaised;
-        state.onRepaired = source.onRepaired;
+        state.listeners = source.listeners;
         retainsTombstones = frozen.maintenance().retainsTombstones;
         reconfigure(source.config);
-        copyTieringFrom(source);
-    }
-
-    private void copyTieringFrom(LogState source) {
         state.tieredUpTo(source.tieredOffset);
-        state.onRoll = source.onRoll;
     }
 
     void reconfigure(LogConfig config) {

@@ -46,13 +46,6 @@ public final class LogRepair {
         this.state = state;
     }
 
-    /// Sets the listener to call after each step of a repair that may have made records readable or
-    /// moved the last stable offset. It must not block on the log, whose segments lock may be held.
-    /// It is carried over by a replica move.
-    public void onRepaired(Runnable listener) {
-        state.onRepaired = listener;
-    }
-
     /// Starts to compare a segment with what its device returns. Blocking.
     ///
     /// @return the check of the first segment whose base offset is at least `fromOffset`, or null

@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// The state shared by the components of a log. There are two kinds of locks:
 ///
@@ -86,9 +85,7 @@ final class LogState {
     // Whether the cleaner or a repair owns the `.cleaned` and `.swap` names; see SegmentSwap.
     final AtomicBoolean isRewriting = new AtomicBoolean();
     volatile TieredOffset tieredOffset = TieredOffset.NONE;
-    volatile @Nullable Runnable onRoll;
-    volatile Runnable onLogStartRaised = () -> {};
-    volatile Runnable onRepaired = () -> {};
+    volatile LogListeners listeners = new LogListeners();
 
     @GuardedBy("producers")
     private boolean isTruncating;
@@ -181,7 +178,7 @@ final class LogState {
             producers.logStartOffset(offset);
             updateFirstUnstableOffset();
         }
-        onLogStartRaised.run();
+        listeners.onLogStartRaised.run();
         return true;
     }
 

@@ -94,13 +94,6 @@ public final class LogTiering {
         }
     }
 
-    /// Sets the listener to call after each roll, once the flush of the closed segment has
-    /// succeeded or failed. It runs on a worker thread with no lock held, and is carried over by a
-    /// replica move.
-    public void onRoll(Runnable listener) {
-        state.onRoll = listener;
-    }
-
     /// Returns the closed segments that have records above [#lastTieredOffset].
     public Backlog backlog() {
         SegmentList segments = state.segments;

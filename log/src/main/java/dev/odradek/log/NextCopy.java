@@ -5,7 +5,7 @@ public sealed interface NextCopy permits ClosedSegment, NextCopy.NotYet {
     enum Reason {
         /// Tiering or copying is disabled for the topic.
         DISABLED,
-        /// The offset is in the active segment. [LogTiering#onRoll] reports when that changes.
+        /// The offset is in the active segment. [LogListeners#onRoll] reports when that changes.
         ACTIVE_SEGMENT,
         /// The segment extends beyond the last stable offset.
         UNSTABLE,

@@ -206,12 +206,6 @@ public final class PartitionLog {
         return state.startOffset;
     }
 
-    /// Sets the listener to call when the log start offset advances. It may run with any lock held,
-    /// so it must only leave a note for another thread. It is carried over by a replica move.
-    public void onLogStartRaised(Runnable listener) {
-        state.onLogStartRaised = listener;
-    }
-
     /// Returns an offset below which no crash can bring records back. It follows the log start
     /// offset through [#checkpointStartOffset].
     public long durableStartOffset() {
@@ -279,10 +273,8 @@ public final class PartitionLog {
         return flush.awaitsFlush(endOffset);
     }
 
-    /// Sets the listener to call after each required flush, when [#committableOffset] has advanced
-    /// or [#failure] explains why it will not. It runs on a worker thread with no lock held.
-    public void onRequiredFlush(Runnable listener) {
-        flush.onRequiredFlush(listener);
+    public LogListeners listeners() {
+        return state.listeners;
     }
 
     /// Returns the offset below which all records are flushed.

@@ -46,11 +46,11 @@ final class ProducerRepair {
         } finally {
             state.lock.unlock();
         }
-        state.onRepaired.run();
+        state.listeners.onRepaired.run();
         state.environment.disk().syncDirectory(state.directory);
         ReplayMark.clear(repaired);
         // The mark has limited reads of committed records.
-        state.onRepaired.run();
+        state.listeners.onRepaired.run();
     }
 
     private void catchUp() throws IOException {

@@ -74,7 +74,7 @@ public final class SegmentRepair {
                             .decidedBefore(segment, ranges().getFirst().fromOffset()));
         }
         // The damage may be smaller than was known.
-        state.onRepaired.run();
+        state.listeners.onRepaired.run();
         return segment.isDamaged();
     }
 

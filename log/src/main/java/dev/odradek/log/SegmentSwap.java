@@ -124,7 +124,7 @@ final class SegmentSwap {
             state.lock.unlock();
         }
         if (replaced.stream().anyMatch(Segment::isDamaged)) {
-            state.onRepaired.run();
+            state.listeners.onRepaired.run();
         }
         LogMoment.SWAP_ORIGINALS_REMOVED.reach();
         disk.syncDirectory(state.directory);

@@ -164,7 +164,7 @@ final class AppendOffsetsTest {
     void replacesTheSegmentOfAFailedAppendAfterAnOversizedGap() {
         failAppendAfterAnOversizedGap();
         var rolls = new AtomicInteger();
-        log.tiering().onRoll(rolls::incrementAndGet);
+        log.listeners().onRoll(rolls::incrementAndGet);
 
         orders.append(1);
 

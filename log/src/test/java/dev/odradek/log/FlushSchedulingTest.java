@@ -26,7 +26,7 @@ final class FlushSchedulingTest {
 
     private void requireFlushOfEveryAppend() {
         log.reconfigure(log.config().with(new FlushConfig(1, Long.MAX_VALUE)));
-        log.onRequiredFlush(() -> wakeUps.add(log.committableOffset()));
+        log.listeners().onRequiredFlush(() -> wakeUps.add(log.committableOffset()));
     }
 
     private void failNextEpochWrite() {

@@ -42,7 +42,7 @@ final class GroupCommitTest {
         node.boot();
         log = node.directories.create(SimulatedNode.ORDERS, new Uuid(1, 2), config);
         node.tasks.runDue();
-        log.onRequiredFlush(() -> flushCallbacks++);
+        log.listeners().onRequiredFlush(() -> flushCallbacks++);
     }
 
     private void append(int batches) {
@@ -96,7 +96,7 @@ final class GroupCommitTest {
                 append(random.nextInt(2));
             }
         });
-        log.onRequiredFlush(() -> committable.add(log.committableOffset()));
+        log.listeners().onRequiredFlush(() -> committable.add(log.committableOffset()));
 
         for (int round = 0; round < 100; round++) {
             append(random.nextInt(1, 4));

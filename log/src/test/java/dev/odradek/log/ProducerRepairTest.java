@@ -89,7 +89,7 @@ final class ProducerRepairTest {
         damageAndReplay("t1 !c1 d");
         PartitionLog log = orders.log;
         var seen = new ArrayList<String>();
-        log.repair()
+        log.listeners()
                 .onRepaired(() ->
                         seen.add(
                                 "%d ranges, stable at %d, %s"

@@ -150,7 +150,7 @@ final class TieredSegmentsTest {
                                 new RetentionConfig(
                                         true, SimulatedLog.START_MS - timestampOf(4), -1, 0)));
         var raised = new AtomicInteger();
-        log.onLogStartRaised(raised::incrementAndGet);
+        log.listeners().onLogStartRaised(raised::incrementAndGet);
 
         assertThat(files.callsOf(log.maintenance()::expireTieredRecords)).isEmpty();
         log.deleteRecordsBefore(3);

@@ -82,7 +82,7 @@ final class SegmentLeaseTest {
     @Test
     void waitsForRollAndLastStableOffset() {
         var rolls = new AtomicInteger();
-        tiered.tiering().onRoll(rolls::incrementAndGet);
+        tiered.log().listeners().onRoll(rolls::incrementAndGet);
         tiered.append(batch().producer(8, 0, 0).transactional().of("open"));
         assertThat(tiered.tiering().nextToCopy(0)).isEqualTo(notYet(Reason.ACTIVE_SEGMENT));
         tiered.log().roll();
@@ -98,7 +98,7 @@ final class SegmentLeaseTest {
     @Test
     void reportsRollWhoseFlushFindsTheDiskFull() {
         var rolls = new AtomicInteger();
-        tiered.tiering().onRoll(rolls::incrementAndGet);
+        tiered.log().listeners().onRoll(rolls::incrementAndGet);
         tiered.append(batch().of("first"));
         tiered.log().roll();
         tiered.node.disk.capacityBytes(0);

@@ -493,7 +493,7 @@ final class TieredStartTest {
         tiered.tier(9);
         tiered.tiering().tieredUpTo(19);
         tiered.node.tasks.runDue();
-        tiered.tiering().onRoll(rolls::incrementAndGet);
+        tiered.log().listeners().onRoll(rolls::incrementAndGet);
         tiered.node.move(MovingNode.B);
         awaitMove();
         assertThat(tiered.node.logDirectory()).isEqualTo(MovingNode.B);

@@ -54,9 +54,9 @@ public final class Partition {
         this.writer = new PartitionWriter(state, meters, isr::checkDelays);
         this.acknowledger = new AppendAcknowledger(state);
         this.deleter = new RecordDeleter(state);
-        log.onRequiredFlush(acknowledger::onFlushCompleted);
-        log.onLogStartRaised(state.notifier::notifyRecordsDeleted);
-        log.repair().onRepaired(state::onRepaired);
+        log.listeners().onRequiredFlush(acknowledger::onFlushCompleted);
+        log.listeners().onLogStartRaised(state.notifier::notifyRecordsDeleted);
+        log.listeners().onRepaired(state::onRepaired);
     }
 
     public TopicPartition topicPartition() {
@@ -138,7 +138,7 @@ public final class Partition {
     /// @param swap returns the new log, or null to keep the current one
     /// @return whether the log was replaced
     public boolean replaceLog(Supplier<@Nullable PartitionLog> swap) {
-        if (!writer.replaceLog(swap, acknowledger::onFlushCompleted)) {
+        if (!writer.replaceLog(swap)) {
             return false;
         }
         // Everything that was waiting for a flush of the old log is now durable.

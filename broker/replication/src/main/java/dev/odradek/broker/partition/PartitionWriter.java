@@ -305,8 +305,7 @@ final class PartitionWriter {
                 && leaderId != PartitionRegistration.NO_LEADER;
     }
 
-    /// @param onFlush the listener for the required flushes of the new log
-    boolean replaceLog(Supplier<@Nullable PartitionLog> swap, Runnable onFlush) {
+    boolean replaceLog(Supplier<@Nullable PartitionLog> swap) {
         LoopGuard.checkBlocking("takes a write lock of", state.topicPartition());
         state.lock.lock();
         try {
@@ -320,7 +319,7 @@ final class PartitionWriter {
         try {
             PartitionLog copy = swap.get();
             if (copy != null) {
-                switchTo(copy, onFlush);
+                switchTo(copy);
             }
             return copy != null;
         } finally {
@@ -328,10 +327,9 @@ final class PartitionWriter {
         }
     }
 
-    private void switchTo(PartitionLog copy, Runnable onFlush) {
+    private void switchTo(PartitionLog copy) {
         state.lock.lock();
         try {
-            copy.onRequiredFlush(onFlush);
             state.replaceLog(copy);
         } finally {
             state.lock.unlock();

@@ -30,7 +30,7 @@ final class Alarm implements PartitionListener {
 
     void open() {
         replica.watch(this);
-        replica.log().tiering().onRoll(wake);
+        replica.log().listeners().onRoll(wake);
     }
 
     void close() {
