@@ -7,6 +7,7 @@ import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.hostile.Wire;
 import dev.odradek.compat.releases.MessageCodec;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -57,10 +58,13 @@ final class RawClient implements AutoCloseable {
     }
 
     JsonNode receive(Request request) throws IOException {
-        if (wire.receive(Side.TIMEOUT) instanceof Wire.Result.Response(ByteBuffer bytes)) {
-            return MessageCodec.REFERENCE.response(request.api(), request.version(), bytes);
-        }
-        throw new AssertionError("No response to " + request);
+        return switch (wire.receive(Side.TIMEOUT)) {
+            case Wire.Result.Response(ByteBuffer bytes) ->
+                    MessageCodec.REFERENCE.response(request.api(), request.version(), bytes);
+            case Wire.Result.Closed _ ->
+                    throw new EOFException("The connection closed during " + request);
+            case Wire.Result.Silence _ -> throw new AssertionError("No response to " + request);
+        };
     }
 
     void assertNoResponse() throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.hostile.Wire;
+import java.io.EOFException;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -98,7 +100,7 @@ class TlsSessionsAgreeWithKafkaIT {
 
         // With TLS 1.3, the client completes its handshake before the node rejects it.
         assertThatThrownBy(alice::describeAcls)
-                .isInstanceOfAny(IOException.class, AssertionError.class);
+                .isInstanceOfAny(SSLException.class, EOFException.class);
 
         trust(TRUSTED);
 
