@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -124,10 +125,19 @@ public final class Certificates {
     public SSLContext context(String name) throws GeneralSecurityException, IOException {
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(load(name), SECRET);
+        return context(keys.getKeyManagers());
+    }
+
+    /// Returns a new context for a client that presents no certificate.
+    public SSLContext anonymousContext() throws GeneralSecurityException, IOException {
+        return context(new KeyManager[0]);
+    }
+
+    private SSLContext context(KeyManager[] keys) throws GeneralSecurityException, IOException {
         var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(load("trusted"));
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        context.init(keys, trust.getTrustManagers(), null);
         return context;
     }
 

@@ -13,14 +13,11 @@ import dev.odradek.compat.harness.Registry;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -37,17 +34,6 @@ class SecuredRegistryIT {
         return registry.with(
                 "Authorization",
                 "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
-    }
-
-    private static HttpClient trusting(Certificates certificates) throws Exception {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        store.setCertificateEntry("node", certificates.certificate("node"));
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return HttpClient.newBuilder().sslContext(context).build();
     }
 
     @Test
@@ -70,7 +56,10 @@ class SecuredRegistryIT {
                         Node.create("registry-secured", settings)
                                 .format(Node.Kind.ODRADEK)
                                 .start(Node.Kind.ODRADEK);
-                HttpClient https = trusting(certificates);
+                HttpClient https =
+                        HttpClient.newBuilder()
+                                .sslContext(certificates.anonymousContext())
+                                .build();
                 var admin = Clients.of(node.bootstrap()).admin()) {
             Registry plain = Registry.of(node);
             var anonymous = new Registry(https, plain.url(), plain.headers());

@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,10 +23,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -60,7 +57,7 @@ public final class SlowConsumers implements AutoCloseable {
             throws IOException, GeneralSecurityException {
         new Random(seed).nextBytes(value);
         fill(cluster);
-        SSLSocketFactory tls = tls(cluster);
+        SSLSocketFactory tls = cluster.certificates().anonymousContext().getSocketFactory();
         for (int number = 0; number < count; number++) {
             int partition = number % PARTITIONS;
             int port = cluster.member(leader(partition)).node().port(SoakCluster.TLS_LISTENER);
@@ -90,18 +87,6 @@ public final class SlowConsumers implements AutoCloseable {
                                         TOPIC, partition.partition(), new byte[0], value)));
             }
         }
-    }
-
-    private static SSLSocketFactory tls(SoakCluster cluster)
-            throws IOException, GeneralSecurityException {
-        var trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        trusted.setCertificateEntry("node", cluster.certificates().certificate("node"));
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        var context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context.getSocketFactory();
     }
 
     private Socket connect(SSLSocketFactory tls, int port) throws IOException {
