@@ -817,7 +817,11 @@ final class KnownFaults {
                             tested(
                                     153,
                                     "earlier releases of Odradek: one unreplicated commit blocks every read of its coordinator shard",
-                                    "ShardReadScheduleTest.readsShowCommittedStateWithoutWaitingForOtherChanges")));
+                                    "ShardReadScheduleTest.readsShowCommittedStateWithoutWaitingForOtherChanges"),
+                            tested(
+                                    154,
+                                    "earlier releases of Odradek: after a controller fails, its successor receives two copies of a forwarded request",
+                                    "ActiveControllerTest.sendsOneCopyToTheNewLeader")));
 
     private KnownFaults() {}
 

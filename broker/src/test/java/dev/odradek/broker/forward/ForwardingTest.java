@@ -19,6 +19,7 @@ import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.raft.core.QuorumEndpoint;
+import dev.odradek.raft.driver.KnownLeader;
 import dev.odradek.raft.driver.LeaderAndEpoch;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -127,7 +128,7 @@ class ForwardingTest {
         NetworkServer server = open("node 1", dispatcher, new ArrayList<>());
         var channel =
                 new ActiveController(
-                        new LeaderView(1, "CONTROLLER", () -> leader, this::endpoints),
+                        new LeaderView(1, "CONTROLLER", () -> new KnownLeader(leader, endpoints())),
                         controller("node 1", 1),
                         new PeerChannels(server.peers(), clock, 1),
                         server.peers().loops().getFirst(),

@@ -7,8 +7,8 @@ import java.util.List;
 ///
 /// @param endpoints the leader's controller endpoints; empty if unknown, even if the leader's ID is
 ///   known
-record KnownLeader(LeaderAndEpoch id, List<QuorumEndpoint> endpoints) {
-    KnownLeader {
+public record KnownLeader(LeaderAndEpoch id, List<QuorumEndpoint> endpoints) {
+    public KnownLeader {
         endpoints = List.copyOf(endpoints);
     }
 }

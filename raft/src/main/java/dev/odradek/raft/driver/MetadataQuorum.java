@@ -208,6 +208,11 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return loop.leader().id();
     }
 
+    /// Returns the current leader together with its endpoints. May be called from any thread.
+    public KnownLeader knownLeader() {
+        return loop.leader();
+    }
+
     /// Returns the leader's controller endpoints, or an empty list if they are unknown. May be
     /// called from any thread.
     public List<QuorumEndpoint> leaderEndpoints() {

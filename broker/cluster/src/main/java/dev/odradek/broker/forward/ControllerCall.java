@@ -1,7 +1,6 @@
 package dev.odradek.broker.forward;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -14,7 +13,8 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A request in flight to the active controller, retried across controller failovers.
+/// A request in flight to the active controller, retried across controller failovers. At most one
+/// attempt is in progress, because a controller would run each copy that it receives.
 ///
 /// ```
 ///   FINDING --leader known--> SENT --response--> COMPLETED
@@ -53,7 +53,9 @@ final class ControllerCall<Q extends Message, R extends Message> {
     private final AtomicBoolean completed = new AtomicBoolean();
 
     private final ExponentialBackoff backoff = new ExponentialBackoff(BACKOFF_MS, BACKOFF_MS_MAX);
-    private int attempts;
+
+    /// The number of ended attempts, which identifies the one in progress.
+    private int endedAttempts;
 
     ControllerCall(
             LeaderView leader,
@@ -103,17 +105,17 @@ final class ControllerCall<Q extends Message, R extends Message> {
             sendLocally();
             return;
         }
-        PeerAddress address = leader.remoteAddress();
-        if (address == null) {
+        LeaderView.Remote target = leader.remote();
+        if (target == null) {
             retry("no active controller is known");
             return;
         }
-        int number = ++attempts;
+        int number = endedAttempts;
         request.sendTo(
-                purpose.channel(channels, address),
+                purpose.channel(channels, target.address()),
                 (int) Math.min(leftMs, ATTEMPT_TIMEOUT_MS_MAX),
                 outcome -> onQueue(() -> onOutcome(number, outcome)));
-        scheduleLeaderCheck(number, address);
+        scheduleLeaderCheck(number, target);
     }
 
     /// Sends the request to the local controller, which responds exactly once even if it loses
@@ -138,7 +140,8 @@ final class ControllerCall<Q extends Message, R extends Message> {
             }
             case ControllerOutcome.Failed<R>(ErrorCode error) -> fail(error);
             case ControllerOutcome.Retry<R>(String reason) -> {
-                if (number == attempts) {
+                if (number == endedAttempts) {
+                    endedAttempts++;
                     retry(reason);
                 }
             }
@@ -146,19 +149,19 @@ final class ControllerCall<Q extends Message, R extends Message> {
     }
 
     /// Resends the request if another controller has become the leader since it was sent.
-    private void scheduleLeaderCheck(int number, PeerAddress target) {
+    private void scheduleLeaderCheck(int number, LeaderView.Remote target) {
         queue.schedule(
                 LEADER_CHECK_MS,
                 () -> {
-                    if (completed.get() || number != attempts) {
+                    if (completed.get() || number != endedAttempts) {
                         return;
                     }
-                    PeerAddress now = leader.remoteAddress();
-                    if (leader.isLocal() || (now != null && !now.equals(target))) {
+                    LeaderView.Remote now = leader.remote();
+                    if (leader.isLocal() || (now != null && now.nodeId() != target.nodeId())) {
                         log.debug(
                                 "Resending {} request because the active controller changed",
                                 request.api());
-                        attempts++;
+                        endedAttempts++;
                         attempt();
                     } else {
                         scheduleLeaderCheck(number, target);

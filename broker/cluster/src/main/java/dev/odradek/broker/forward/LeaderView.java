@@ -2,8 +2,7 @@ package dev.odradek.broker.forward;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.raft.core.QuorumEndpoint;
-import dev.odradek.raft.driver.LeaderAndEpoch;
-import java.util.List;
+import dev.odradek.raft.driver.KnownLeader;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,27 +11,22 @@ import org.jspecify.annotations.Nullable;
 /// @param nodeId the ID of this node
 /// @param listener the name of the controller listener that this node uses
 /// @param leader the current leader; called on any thread
-/// @param endpoints the leader's endpoints, empty while unknown; called on any thread
-public record LeaderView(
-        int nodeId,
-        String listener,
-        Supplier<LeaderAndEpoch> leader,
-        Supplier<List<QuorumEndpoint>> endpoints) {
+public record LeaderView(int nodeId, String listener, Supplier<KnownLeader> leader) {
+    /// A leader on another node.
+    record Remote(int nodeId, PeerAddress address) {}
 
     /// Whether this node is the leader.
     boolean isLocal() {
-        return leader.get().isLeader(nodeId);
+        return leader.get().id().isLeader(nodeId);
     }
 
-    /// Returns the leader's address, or null if the leader or its address is unknown or this node
-    /// is the leader.
-    @Nullable PeerAddress remoteAddress() {
-        LeaderAndEpoch known = leader.get();
-        List<QuorumEndpoint> leaderEndpoints = endpoints.get();
-        if (!known.isKnown() || known.isLeader(nodeId) || leaderEndpoints.isEmpty()) {
+    /// Returns the leader, or null if it or its address is unknown or this node is the leader.
+    @Nullable Remote remote() {
+        KnownLeader known = leader.get();
+        if (!known.id().isKnown() || known.id().isLeader(nodeId) || known.endpoints().isEmpty()) {
             return null;
         }
-        QuorumEndpoint endpoint = QuorumChannels.choose(leaderEndpoints, listener);
-        return new PeerAddress(endpoint.host(), endpoint.port());
+        QuorumEndpoint endpoint = QuorumChannels.choose(known.endpoints(), listener);
+        return new Remote(known.id().leaderId(), new PeerAddress(endpoint.host(), endpoint.port()));
     }
 }

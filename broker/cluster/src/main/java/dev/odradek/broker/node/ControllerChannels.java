@@ -29,8 +29,7 @@ public record ControllerChannels(ControllerChannel active, ControllerChannel awa
                 new LeaderView(
                         node.nodeId(),
                         config.listeners().controllerNames().getFirst(),
-                        quorum::leader,
-                        quorum::leaderEndpoints);
+                        quorum::knownLeader);
         var active =
                 new ActiveController(
                         leader,

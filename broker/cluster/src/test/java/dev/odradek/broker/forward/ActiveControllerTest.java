@@ -12,6 +12,7 @@ import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.raft.core.QuorumEndpoint;
+import dev.odradek.raft.driver.KnownLeader;
 import dev.odradek.raft.driver.LeaderAndEpoch;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -33,6 +34,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs broker 1 in virtual time. The test acts as nodes 2 and 3 and chooses the quorum leader.
 class ActiveControllerTest {
@@ -46,6 +49,7 @@ class ActiveControllerTest {
     private final List<ControllerContext> localContexts = new ArrayList<>();
     private final List<Message> responses = new ArrayList<>();
     private LeaderAndEpoch leader = LeaderAndEpoch.unknown(1);
+    private int port = 9093;
 
     private final ControllerChannel local =
             new ControllerChannel() {
@@ -60,7 +64,7 @@ class ActiveControllerTest {
 
     private final ActiveController controller =
             new ActiveController(
-                    new LeaderView(1, "CONTROLLER", () -> leader, this::endpoints),
+                    new LeaderView(1, "CONTROLLER", () -> new KnownLeader(leader, endpoints())),
                     local,
                     new PeerChannels(peers, clock, 1),
                     loop,
@@ -70,7 +74,7 @@ class ActiveControllerTest {
 
     private List<QuorumEndpoint> endpoints() {
         return leader.isKnown()
-                ? List.of(new QuorumEndpoint("CONTROLLER", "node" + leader.leaderId(), 9093))
+                ? List.of(new QuorumEndpoint("CONTROLLER", "node" + leader.leaderId(), port))
                 : List.of();
     }
 
@@ -191,6 +195,36 @@ class ActiveControllerTest {
         tasks.runDue();
 
         assertThat(responses).containsExactly(new BrokerHeartbeatResponse());
+    }
+
+    /// A second copy of CreateTopics would fail, or undo the client's next request.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50, 100, 150, 190, 250, 390})
+    void sendsOneCopyToTheNewLeader(int electionMs) {
+        lead(2);
+        unregister(ListenerRole.BROKER);
+        agree();
+        peers.last().disconnect(DisconnectCause.REFUSED);
+        leader = LeaderAndEpoch.unknown(leader.epoch());
+        tasks.runForMs(electionMs);
+
+        lead(1);
+        tasks.runForMs(1000);
+
+        assertThat(localCallbacks).hasSize(1);
+    }
+
+    @Test
+    void sendsNoSecondCopyToAnotherAddressOfTheLeader() {
+        lead(2);
+        unregister(ListenerRole.BROKER);
+        agree();
+
+        port++;
+        tasks.runForMs(1000);
+
+        assertThat(peers.connectAttempts()).isOne();
+        assertThat(peers.last().pendingRequests()).isOne();
     }
 
     @Test
