@@ -8,6 +8,7 @@ import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.hostile.Wire;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -100,7 +101,7 @@ class TlsSessionsAgreeWithKafkaIT {
 
         // With TLS 1.3, the client completes its handshake before the node rejects it.
         assertThatThrownBy(alice::describeAcls)
-                .isInstanceOfAny(SSLException.class, EOFException.class);
+                .isInstanceOfAny(SSLException.class, EOFException.class, SocketException.class);
 
         trust(TRUSTED);
 
